@@ -203,18 +203,18 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     }
 
     /**
-     * Looks now and then whether the replica leads since it was made to, in that term or, with a slow disk, the next. By then it may have
-     * taken in others.
+     * Looks now and then whether the replica has led since it was made to, in that term or, with a slow disk, the next. By then it may have
+     * taken in others, and even have handed over to one of them.
      */
     private static void watch(Replica replica, int term, int looks, CompletableFuture<ForceReplicaResponse> done) {
-        if (replica.isLeading() && replica.term() >= term) {
+        if (replica.lastLedTerm() >= term) {
             LOG.warn(
                     "UNSAFE RECOVERY of {} is done: it is led from here in term {}, and ends at offset {}",
                     replica.name(),
-                    replica.term(),
+                    replica.lastLedTerm(),
                     replica.highWatermark());
             done.complete(ForceReplicaResponse.builder()
-                    .term(replica.term())
+                    .term(replica.lastLedTerm())
                     .highWatermark(replica.highWatermark())
                     .build());
         } else if (looks == 0 || !replica.isServing()) {

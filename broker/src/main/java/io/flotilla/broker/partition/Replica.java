@@ -389,6 +389,7 @@ public final class Replica extends ReplicaView {
             appender.commits().advance(commitIndex);
             if (role == Role.LEADER && !leading && log.termAt(commitIndex) == term) {
                 LOG.info("{}: leader in term {} from offset {}", name, term, highWatermark);
+                lastLedTerm = term;
                 lead(true);
             }
             reads.advance(highWatermark);

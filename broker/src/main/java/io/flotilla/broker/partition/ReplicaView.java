@@ -22,6 +22,7 @@ public abstract class ReplicaView implements LedPartition {
     volatile int term;
     volatile int leaderId = -1;
     volatile boolean leading;
+    volatile int lastLedTerm = -1;
     volatile long highWatermark;
     volatile long logStartOffset;
     /** Why the replica has stopped, or null. */
@@ -73,6 +74,11 @@ public abstract class ReplicaView implements LedPartition {
     /** Leads, and has committed in its term: its high watermark is the partition's (KIP-207). */
     public final boolean isLeading() {
         return leading;
+    }
+
+    /** The last term in which it {@linkplain #isLeading was leading} since it was opened, however briefly, or -1. */
+    public final int lastLedTerm() {
+        return lastLedTerm;
     }
 
     /** Has stopped because of damage, a failed disk or a broken invariant. */

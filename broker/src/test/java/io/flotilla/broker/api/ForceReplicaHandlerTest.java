@@ -105,6 +105,22 @@ class ForceReplicaHandlerTest {
     }
 
     @Test
+    void aSurvivorThatHandsOverAtOnceHasRecoveredAllTheSame() {
+        loseTheOthers();
+        cluster.replaceDisk(leader);
+        cluster.start(leader);
+        cluster.reassign(leader);
+        cluster.loop.advance(3000);
+
+        CompletableFuture<ForceReplicaResponse> answer = force(survivor);
+        cluster.await(answer::isDone);
+
+        assertThat(cluster.leader()).isEqualTo(leader);
+        assertThat(answer.join().errorMessage()).isNull();
+        assertThat(cluster.records(leader)).containsExactly("0:a", "1:b");
+    }
+
+    @Test
     void whatHasALeaderIsLeftAlone() {
         ForceReplicaResponse follower = force(survivor).join();
         assertThat(follower.errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());

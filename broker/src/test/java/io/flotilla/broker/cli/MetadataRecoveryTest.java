@@ -80,6 +80,7 @@ class MetadataRecoveryTest extends CommandFixture {
 
     private void run(String... arguments) {
         out.reset();
+        err.reset();
         assertThat(flotilla(arguments)).as(err()).isZero();
     }
 
