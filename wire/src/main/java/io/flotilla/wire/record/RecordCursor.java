@@ -31,9 +31,14 @@ public final class RecordCursor {
 
     /**
      * Most bytes taken from the buffer at a time. Numbers are read from an array, because a buffer's own getter checks bounds and
-     * liveness for each byte, which takes longer than what is done with it; so few, because most of a large record is skipped.
+     * liveness for each byte, which takes longer than what is done with it.
      */
-    private static final int MOST_AHEAD = 256;
+    private static final int MOST_AHEAD = 2048;
+
+    /** Of records that are larger on average most is skipped: then {@link #FEW_AHEAD} are taken. */
+    private static final int SMALL_RECORD_BYTES = 512;
+
+    private static final int FEW_AHEAD = 128;
 
     private ByteBuf body;
     private final byte[] ahead = new byte[MOST_AHEAD];
@@ -41,6 +46,7 @@ public final class RecordCursor {
     private int aheadFrom;
 
     private int aheadSize;
+    private int aheadLimit;
     /** How many of them the walk has passed; more than there are if it has skipped some. */
     private int aheadAt;
 
@@ -90,6 +96,7 @@ public final class RecordCursor {
         this.baseOffset = batch.baseOffset();
         this.logAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
         this.baseTimestamp = logAppendTime ? batch.maxTimestamp() : batch.baseTimestamp();
+        this.aheadLimit = to - from > (long) count * SMALL_RECORD_BYTES ? FEW_AHEAD : MOST_AHEAD;
         this.index = -1;
         this.position = from;
         this.problem = null;
@@ -276,7 +283,7 @@ public final class RecordCursor {
 
     private void takeAhead() {
         moveTo(at());
-        aheadSize = Math.min(MOST_AHEAD, end - aheadFrom);
+        aheadSize = Math.min(aheadLimit, end - aheadFrom);
         body.getBytes(aheadFrom, ahead, 0, aheadSize);
     }
 
@@ -285,7 +292,24 @@ public final class RecordCursor {
         return Math.max(-1, readVarint(limit));
     }
 
+    /** Nearly all have one byte or two, and those are at hand: they are read with one check instead of three for each byte. */
     private int readVarint(int limit) {
+        int next = aheadAt;
+        if (next + 1 < aheadSize && aheadFrom + next + 1 < limit) {
+            int raw = ahead[next++];
+            if (raw < 0) {
+                // Stays negative if a third one follows.
+                raw = raw & 0x7f | ahead[next++] << 7;
+            }
+            if (raw >= 0) {
+                aheadAt = next;
+                return (raw >>> 1) ^ -(raw & 1);
+            }
+        }
+        return readAnyVarint(limit);
+    }
+
+    private int readAnyVarint(int limit) {
         int raw = 0;
         for (int shift = 0; shift < 35 && at() < limit; shift += 7) {
             byte next = nextByte();

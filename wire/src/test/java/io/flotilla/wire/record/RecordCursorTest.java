@@ -50,6 +50,25 @@ class RecordCursorTest {
         assertThat(value.toString(StandardCharsets.UTF_8)).isEqualTo("valuE");
     }
 
+    /** Lengths take one to three bytes, and lie across the end of what is taken from the buffer at a time. */
+    @Test
+    void numbersOfEverySizeAreReadWhereverTheyLie() {
+        for (int first = 0; first < 8300; first++) {
+            int[] keyLengths = new int[first % 3 == 0 ? 2 : 30];
+            RecordBatchBuilder builder = new RecordBatchBuilder(countingAllocator());
+            for (int i = 0; i < keyLengths.length; i++) {
+                keyLengths[i] = i == 0 ? first : 60 + i;
+                builder.append(NOW, new byte[keyLengths[i]], new byte[64]);
+            }
+            cursor.wrap(batch.wrap(unowned(builder.build()), 0));
+            for (int keyLength : keyLengths) {
+                assertThat(cursor.next()).isEqualTo(Step.RECORD);
+                assertThat(cursor.keyLength()).isEqualTo(keyLength);
+            }
+            assertThat(cursor.next()).isEqualTo(Step.END);
+        }
+    }
+
     @Test
     void nullIsNotEmpty() {
         ByteBuf bytes = unowned(new RecordBatchBuilder(countingAllocator())
