@@ -1,6 +1,5 @@
 package io.flotilla.log;
 
-import io.flotilla.log.flush.BlockingExecutor;
 import io.flotilla.log.flush.DirectorySync;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
@@ -20,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +65,7 @@ public final class LogDirectory {
     private StopNote stop;
     private volatile HardStateJournal journal;
 
-    private LogDirectory(
-            FileSystem files, Path path, BlockingExecutor blocking, ByteBufAllocator allocator, LogRules rules)
+    private LogDirectory(FileSystem files, Path path, Executor blocking, ByteBufAllocator allocator, LogRules rules)
             throws IOException {
         this.files = new OpenFiles(files, MOST_OPEN_FILES);
         this.path = path;
@@ -88,7 +87,7 @@ public final class LogDirectory {
      * @throws LogDirectoryException when it must not be used: held by another process, of another node or cluster, damaged
      * @throws IOException when it cannot be used, because the disk fails
      */
-    public static LogDirectory open(FileSystem files, Path path, MetaProperties identity, BlockingExecutor blocking)
+    public static LogDirectory open(FileSystem files, Path path, MetaProperties identity, Executor blocking)
             throws IOException {
         return open(files, path, identity, blocking, PooledByteBufAllocator.DEFAULT, LogRules.LOG);
     }
@@ -103,7 +102,7 @@ public final class LogDirectory {
             FileSystem files,
             Path path,
             MetaProperties identity,
-            BlockingExecutor blocking,
+            Executor blocking,
             ByteBufAllocator allocator,
             LogRules rules)
             throws IOException {

@@ -1,6 +1,5 @@
 package io.flotilla.log;
 
-import io.flotilla.log.flush.BlockingExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
@@ -12,7 +11,7 @@ public final class Tasks {
     private final Deque<Runnable> backgroundTasks = new ArrayDeque<>();
 
     public final Executor loop = loopTasks::add;
-    public final BlockingExecutor background = backgroundTasks::add;
+    public final Executor background = backgroundTasks::add;
 
     /** Runs until nothing is left to do. */
     public void runAll() {

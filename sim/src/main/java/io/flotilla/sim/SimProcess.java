@@ -6,12 +6,12 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.env.Scheduler;
-import io.flotilla.log.flush.BlockingExecutor;
 import io.flotilla.log.fs.FileSystem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
@@ -195,7 +195,7 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
     }
 
     @Override
-    public BlockingExecutor blocking() {
+    public Executor blocking() {
         return task -> {
             if (alive) {
                 world.after(diskDelayNanos / 2 + random.nextLong(diskDelayNanos), () -> runBlocking(task));

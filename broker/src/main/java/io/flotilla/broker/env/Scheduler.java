@@ -1,6 +1,6 @@
 package io.flotilla.broker.env;
 
-import io.flotilla.log.flush.BlockingExecutor;
+import java.util.concurrent.Executor;
 
 /** Where work runs: a fixed number of event loops, and threads for what blocks. Thread-safe. */
 public interface Scheduler {
@@ -11,7 +11,7 @@ public interface Scheduler {
     EventLoop loop(int number);
 
     /** Runs tasks that block (file reads, fdatasync, recovery). Results go back to a loop as a task. */
-    BlockingExecutor blocking();
+    Executor blocking();
 
     /** Whether threads have to wait for a processor, whoever has them. In a simulation they never do. */
     default boolean processorsAreScarce() {

@@ -2,7 +2,6 @@ package io.flotilla.broker.net;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Scheduler;
-import io.flotilla.log.flush.BlockingExecutor;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
@@ -18,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class NettyScheduler implements Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyScheduler.class);
     private static final long SHUTDOWN_SECONDS = 5;
+    private static final long IDLE_SECONDS = 30;
     /**
      * How long a loop works on its tasks before it looks at its sockets again. Netty's second is most of an election timeout: clients that
      * all ask for much at once would keep the loop from answering heartbeats, and the broker would be taken for dead.
@@ -39,7 +41,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private final EventLoopGroup group;
     private final List<NettyLoop> loops = new ArrayList<>();
     private final ProcessorLoad processors = ProcessorLoad.ofSystem();
-    private final BlockingThreads blocking;
+    private final ThreadPoolExecutor blocking;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
     /**
@@ -56,7 +58,14 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         for (EventExecutor executor : group) {
             this.loops.add(new NettyLoop((io.netty.channel.EventLoop) executor));
         }
-        blocking = new BlockingThreads(blockingThreads, processors);
+        blocking = new ThreadPoolExecutor(
+                blockingThreads,
+                blockingThreads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory("flotilla-blocking", true));
+        blocking.allowCoreThreadTimeOut(true);
         LOG.info("{} event loops on {}, up to {} blocking threads", loops, transport.name(), blockingThreads);
     }
 
@@ -83,7 +92,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
-    public BlockingExecutor blocking() {
+    public Executor blocking() {
         return blocking;
     }
 

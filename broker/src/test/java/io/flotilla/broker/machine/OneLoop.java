@@ -2,10 +2,10 @@ package io.flotilla.broker.machine;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Scheduler;
-import io.flotilla.log.flush.BlockingExecutor;
+import java.util.concurrent.Executor;
 
 /** A process with a single event loop, which a test moves. */
-public record OneLoop(EventLoop loop, BlockingExecutor blocking) implements Scheduler {
+public record OneLoop(EventLoop loop, Executor blocking) implements Scheduler {
     @Override
     public int loops() {
         return 1;

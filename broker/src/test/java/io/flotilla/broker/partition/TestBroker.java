@@ -17,7 +17,6 @@ import io.flotilla.broker.machine.TestLoop;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.Peers;
 import io.flotilla.log.LogDirectory;
-import io.flotilla.log.flush.BlockingExecutor;
 import io.flotilla.log.fs.MemoryFileSystem;
 import io.flotilla.log.fs.MemoryFileSystem.Faults;
 import io.flotilla.log.state.HardStateJournal;
@@ -38,6 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -85,7 +85,7 @@ public final class TestBroker {
     }
 
     /** What blocks, as tasks of the loop; they can be held back as if the disk were slow. */
-    private final class Disk implements BlockingExecutor {
+    private final class Disk implements Executor {
         private final Queue<Runnable> waiting = new ArrayDeque<>();
         private boolean held;
 

@@ -18,14 +18,6 @@ public abstract class FlushTarget {
      */
     protected abstract void flush() throws IOException;
 
-    /**
-     * How much is queued to be written, where that may be much. Called on a background thread, and must be cheap: it is asked of
-     * all targets of every round.
-     */
-    protected long queuedBytes() {
-        return 0;
-    }
-
     /** No more work will be done, queued work is to be dropped: called on any thread, at least once after a failure. */
     protected abstract void abandon(LogFailure failure);
 

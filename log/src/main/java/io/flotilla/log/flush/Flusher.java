@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * Group commit for one log directory. Whatever becomes dirty while a round runs waits for the next; a round begins as soon
  * as there is work that somebody waits for and no round, and under load each sync covers many appends. Within a round several
  * targets are written and synced at a time, because a disk commits them together; those with only a little to write share one
- * sync, of the redo journal ({@link SharedFlush}). No commit waits for a timer, except where processors are scarce: there a round
- * with much to write gathers more for a few milliseconds, for every sync costs CPU.
+ * sync, of the redo journal ({@link SharedFlush}). No commit waits for a timer.
  *
  * <p>The first failed write or sync fences the directory for good: what a later success would mean is unknown (Rebello et
  * al., ATC 2020). A shortage is no such failure, of space on the disk or of files that can be opened: the operation that meets
@@ -37,13 +37,6 @@ public final class Flusher {
     /** Then others who wait for the executor have their turn, were it of a single thread. */
     private static final int MOST_ROUNDS_IN_A_ROW = 64;
 
-    /** From here on a round may gather more; below, it costs little, and somebody may wait for a single batch. */
-    private static final int MUCH_BYTES = 100 << 10;
-    /** More does not make a sync noticeably cheaper for each byte. */
-    private static final int ENOUGH_BYTES = 1 << 20;
-
-    private static final int MOST_TIMES_TO_GIVE_WAY = 3;
-
     /** For a disk that hangs, or is full, each of thousands of logs would keep megabytes in memory. */
     private static final long MOST_QUEUED_BYTES = 128L << 20;
 
@@ -51,7 +44,7 @@ public final class Flusher {
     private static final int HANGING_SECONDS = 10;
 
     private final Path directory;
-    private final BlockingExecutor executor;
+    private final Executor executor;
     private final int concurrency;
     private final Consumer<LogFailure> onFence;
 
@@ -82,7 +75,7 @@ public final class Flusher {
      * @param concurrency most targets written at a time, at least 1
      * @param onFence told once, on any thread, when the directory fails
      */
-    public Flusher(Path directory, BlockingExecutor executor, int concurrency, Consumer<LogFailure> onFence) {
+    public Flusher(Path directory, Executor executor, int concurrency, Consumer<LogFailure> onFence) {
         this.directory = directory;
         this.executor = executor;
         this.concurrency = concurrency;
@@ -189,7 +182,7 @@ public final class Flusher {
     private Round nextRound() {
         while (true) {
             awaited = false;
-            List<FlushTarget> targets = gather();
+            List<FlushTarget> targets = takeDirty();
             // Not before all are out of the queue, or one might be in the round twice. What is queued from here on
             // either is seen by the round or marks its target dirty for the next.
             targets.forEach(target -> target.dirty.set(false));
@@ -210,37 +203,12 @@ public final class Flusher {
         }
     }
 
-    /**
-     * Takes what is dirty. On busy processors a worker often runs before the event loops that have more for the same files, and
-     * each batch would cost a sync of its own, which costs more of the processors. So those loops have a turn first, and another
-     * as long as that brings something.
-     */
-    private List<FlushTarget> gather() {
+    private List<FlushTarget> takeDirty() {
         List<FlushTarget> targets = new ArrayList<>();
-        long before = 0;
-        long bytes = takeDirty(targets);
-        for (int i = 0; i < MOST_TIMES_TO_GIVE_WAY && bytes > before && isWorthMore(bytes) && executor.giveWay(); i++) {
-            before = bytes;
-            bytes = takeDirty(targets);
-        }
-        return targets;
-    }
-
-    private static boolean isWorthMore(long bytes) {
-        return bytes >= MUCH_BYTES && bytes < ENOUGH_BYTES;
-    }
-
-    /** Adds what is dirty, and returns how much is to be written for all of them by now. */
-    private long takeDirty(List<FlushTarget> targets) {
         for (FlushTarget target = dirty.poll(); target != null; target = dirty.poll()) {
             targets.add(target);
         }
-        long bytes = 0;
-        // By index: an iterator would be garbage in every round.
-        for (int i = 0; i < targets.size(); i++) {
-            bytes += targets.get(i).queuedBytes();
-        }
-        return bytes;
+        return targets;
     }
 
     private void flushShared() {

@@ -131,7 +131,6 @@ public final class LogWriter extends RedoTarget {
     }
 
     /** Bytes queued and not yet written. */
-    @Override
     public long queuedBytes() {
         return queuedBytes.get();
     }

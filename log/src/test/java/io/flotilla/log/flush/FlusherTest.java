@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,65 +117,6 @@ class FlusherTest {
         assertThat(second.flushes).isEqualTo(1);
     }
 
-    /** Tells how much it has queued, and does nothing. */
-    private static final class Heavy extends Target {
-        long queuedBytes;
-
-        @Override
-        protected long queuedBytes() {
-            return queuedBytes;
-        }
-
-        @Override
-        protected void flush() throws IOException {
-            super.flush();
-            queuedBytes = 0;
-        }
-    }
-
-    /** Flushes a target with so much queued, to which is added what is given each time the round gives way; returns how often. */
-    private int timesGivenWay(long queuedBytes, long... added) {
-        Heavy target = new Heavy();
-        AtomicInteger times = new AtomicInteger();
-        BlockingExecutor busy = new BlockingExecutor() {
-            @Override
-            public void execute(Runnable task) {
-                tasks.background.execute(task);
-            }
-
-            @Override
-            public boolean giveWay() {
-                target.queuedBytes += times.get() < added.length ? added[times.get()] : 0;
-                times.incrementAndGet();
-                return true;
-            }
-        };
-        target.queuedBytes = queuedBytes;
-        new Flusher(Path.of("/d"), busy, 3, fences::add).markDirty(target);
-        tasks.runAll();
-        assertThat(target.flushes).isEqualTo(1);
-        return times.get();
-    }
-
-    @Test
-    void aRoundWithMuchToWriteGathersMoreWhereProcessorsAreScarce() {
-        assertThat(timesGivenWay(200_000, 1000, 1000, 1000, 1000))
-                .as("but not for long")
-                .isEqualTo(3);
-        assertThat(timesGivenWay(200_000, 1000, 0, 1000))
-                .as("not when nothing comes")
-                .isEqualTo(2);
-        assertThat(timesGivenWay(200_000, 1_000_000, 1000))
-                .as("not when it has enough")
-                .isEqualTo(1);
-        assertThat(timesGivenWay(1_100_000)).isZero();
-    }
-
-    @Test
-    void aSingleBatchDoesNotWaitForMore() {
-        assertThat(timesGivenWay(65_536 + 1000, 1000)).isZero();
-    }
-
     @Test
     void othersHaveTheirTurnHoweverMuchThereIsToFlush() {
         Target busy = new Target() {
@@ -256,7 +198,7 @@ class FlusherTest {
     void neverFlushesATargetTwiceAtATimeNorForgetsAMark(boolean withRedo) throws Exception {
         ExecutorService pool = Executors.newFixedThreadPool(4);
         AtomicInteger working = new AtomicInteger();
-        BlockingExecutor executor = task -> {
+        Executor executor = task -> {
             working.incrementAndGet();
             pool.execute(() -> {
                 try {
