@@ -18,8 +18,14 @@ import java.util.function.IntConsumer;
  * which is cheaper than another buffer. Used on the shard's loop only.
  */
 public final class Outbox {
-    /** Payloads up to this size are copied into the frame's own buffer. */
-    private static final int COPY_LIMIT = 2048;
+    /** Payloads up to this size are copied into the frame's own buffer, however large the frame is. */
+    private static final int SMALL_PAYLOAD_BYTES = 2 << 10;
+
+    /** All are copied while the frame is no larger: one that is a single buffer costs less at every step to the socket. */
+    private static final int SMALL_FRAME_BYTES = 32 << 10;
+
+    /** Room for a few messages without their payloads. */
+    private static final int MESSAGES_BYTES = 512;
 
     /** A frame is sent before the turn ends when it has grown past this, so that peers start early on large transfers. */
     private static final int SEND_EARLY_BYTES = 1 << 20;
@@ -125,11 +131,12 @@ public final class Outbox {
 
         /** Returns false, with the frame as it was, if there is no memory for the message. */
         boolean add(GroupId group, RaftMessage message, ByteBuf payload) {
+            int payloadBytes = payload == null ? 0 : payload.readableBytes();
             int start = 0;
             try {
-                openTail();
+                openTail(MESSAGES_BYTES + (copies(payloadBytes) ? payloadBytes : 0));
                 start = tail.writerIndex();
-                write(group, message, payload);
+                write(group, message, payload, payloadBytes);
                 return true;
             } catch (OutOfMemoryError e) {
                 if (tail != null) {
@@ -140,23 +147,26 @@ public final class Outbox {
             }
         }
 
-        private void openTail() {
+        private boolean copies(int payloadBytes) {
+            return payloadBytes <= SMALL_PAYLOAD_BYTES || payloadBytes <= SMALL_FRAME_BYTES - bytes;
+        }
+
+        private void openTail(int room) {
             if (tail == null) {
-                tail = allocator.buffer(512);
+                tail = allocator.buffer(room);
                 if (parts == null) {
                     tail.writeByte(PeerFrame.MESSAGES);
                 }
             }
         }
 
-        private void write(GroupId group, RaftMessage message, ByteBuf payload) {
+        private void write(GroupId group, RaftMessage message, ByteBuf payload, int payloadBytes) {
             int start = tail.writerIndex();
             group.write(tail);
             int lengthAt = tail.writerIndex();
             tail.writeInt(0);
             RaftMessageCodec.write(tail, message);
             tail.setInt(lengthAt, tail.writerIndex() - lengthAt - Integer.BYTES);
-            int payloadBytes = payload == null ? 0 : payload.readableBytes();
             tail.writeInt(payloadBytes);
             int headBytes = tail.writerIndex() - start;
             if (payload != null) {
@@ -166,7 +176,7 @@ public final class Outbox {
         }
 
         private void addPayload(ByteBuf payload, int payloadBytes) {
-            if (payloadBytes <= COPY_LIMIT) {
+            if (copies(payloadBytes)) {
                 tail.writeBytes(payload, payload.readerIndex(), payloadBytes);
                 payload.release();
                 return;

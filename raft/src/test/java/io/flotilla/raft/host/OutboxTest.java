@@ -104,6 +104,19 @@ class OutboxTest {
     }
 
     @Test
+    void batchesAreCopiedOnlyWhileTheFrameIsSmall() {
+        List<ByteBuf> batches = List.of(payload(16_001), payload(16_002), payload(16_003));
+        batches.forEach(batch -> outbox.add(2, group(0), AppendRequest.probe(1, 0, 0, 0), batch));
+        assertThat(batches).extracting(ByteBuf::refCnt).containsExactly(0, 0, 1);
+        endTurn();
+        assertThat(messages(sent.get(0)))
+                .containsExactly(
+                        "group 0 APPEND_REQUEST 16001 bytes first byte 1",
+                        "group 0 APPEND_REQUEST 16002 bytes first byte 2",
+                        "group 0 APPEND_REQUEST 16003 bytes first byte 3");
+    }
+
+    @Test
     void aFrameGrownLargeLeavesBeforeTheTurnEnds() {
         for (int i = 0; i < 25; i++) {
             outbox.add(2, group(i), AppendRequest.probe(1, 0, 0, 0), payload(LARGE));

@@ -24,6 +24,12 @@ public final class FrameEncoder {
     /** Records up to this size are copied: cheaper than one more part for the operating system to gather. */
     static final int COPIED_BYTES = 4 << 10;
 
+    /**
+     * A request up to this size is one buffer, whatever records it has. Not so a response, whose records may be in files, where to copy
+     * them is to read them.
+     */
+    static final int SMALL_REQUEST_BYTES = 33 << 10;
+
     /** Room made at first for what is not records; most messages need less, and lists of thousands of topics grow it. */
     private static final int INITIAL_BYTES = 16 << 10;
 
@@ -67,10 +73,11 @@ public final class FrameEncoder {
     private static ByteBuf encode(
             ByteBufAllocator allocator, Message header, short headerVersion, Message body, short version) {
         int size = (header == null ? 0 : header.size(headerVersion)) + body.size(version);
-        Parts parts = new Parts();
+        boolean whole = header instanceof RequestHeader && size <= SMALL_REQUEST_BYTES;
+        Parts parts = new Parts(whole ? size : COPIED_BYTES);
         ByteBuf out = null;
         try {
-            out = allocator.ioBuffer(Math.min(size, INITIAL_BYTES), size);
+            out = allocator.ioBuffer(whole ? size : Math.min(size, INITIAL_BYTES), size);
             if (header != null) {
                 header.write(out, headerVersion);
             }
@@ -108,14 +115,20 @@ public final class FrameEncoder {
 
     /** Remembers which records go where between the bytes that were written. */
     private static final class Parts implements RecordsSink {
+        private final int copiedBytes;
         private List<ByteBuf> records = List.of();
         private List<Integer> positions = List.of();
         /** Records that were copied and released, or kept. */
         private int taken;
 
+        /** @param copiedBytes records up to this size are copied */
+        Parts(int copiedBytes) {
+            this.copiedBytes = copiedBytes;
+        }
+
         @Override
         public void accept(ByteBuf out, ByteBuf bytes) {
-            if (bytes.readableBytes() <= COPIED_BYTES) {
+            if (bytes.readableBytes() <= copiedBytes) {
                 out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
                 bytes.release();
                 taken++;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.wire.ScarceAllocator;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.PeerFrameRequest;
 import io.flotilla.wire.message.ResponseHeader;
 import io.flotilla.wire.message.UnwritableMessageException;
 import io.netty.buffer.ByteBuf;
@@ -60,6 +61,20 @@ class FrameEncoderTest {
         frame.release();
         assertThat(large.refCnt()).isZero();
         assertThat(larger.refCnt()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {32 << 10, FrameEncoder.SMALL_REQUEST_BYTES})
+    void onlyASmallRequestIsOneBuffer(int bytes) {
+        ByteBuf records = records(bytes);
+
+        ByteBuf frame = FrameEncoder.request(ALLOCATOR, new PeerFrameRequest(records), (short) 0, 0, null);
+
+        assertThat(frame.nioBufferCount()).isEqualTo(bytes < FrameEncoder.SMALL_REQUEST_BYTES ? 1 : 3);
+        Frames.readRequestHeader(frame);
+        assertThat(PeerFrameRequest.read(frame, (short) 0).payload()).isEqualTo(records(bytes));
+        frame.release();
+        assertThat(records.refCnt()).isZero();
     }
 
     @Test
