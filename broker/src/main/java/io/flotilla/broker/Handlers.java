@@ -107,7 +107,7 @@ final class Handlers {
         return List.of(
                 new ProduceRounds(
                         new ProduceHandler(partitions, clock),
-                        parts.environment().scheduler()::processorsAreScarce),
+                        parts.environment().scheduler()::processors),
                 new FetchHandler(partitions, sessions, nearest, config.get(BrokerProperties.FETCH_MAX_BYTES), clock),
                 new ListOffsetsHandler(partitions),
                 new OffsetForLeaderEpochHandler(partitions),

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Processors;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Has large Produce requests handled in rounds where processors are scarce. A producer that sends as fast as it goes has several of
@@ -22,20 +23,27 @@ import java.util.function.BooleanSupplier;
  * on their connection waits.
  */
 public final class ProduceRounds implements Handler<ProduceRequest, ProduceResponse> {
-    private static final int LARGE_BYTES = 32 << 10;
+    /** Less than two batches of the default {@code batch.size} that are nearly full: a producer that sends such has more waiting. */
+    private static final int LARGE_BYTES = 24 << 10;
     /** Long enough for producers to take in their answers and to send what is ready. */
     private static final long GATHER_MS = 5;
+
+    /** Long enough for a producer that is short of processors itself to fill its window. */
+    private static final long LONG_GATHER_MS = 25;
+
+    /** The most requests that an idempotent producer has on their way to a broker (KIP-98); with so many a round is large enough. */
+    private static final int WINDOW = 5;
     /** Longer than a round takes, unless one of its partitions has no majority: for that the others do not wait. */
     private static final long MOST_MS = 50;
 
     private final ProduceHandler handler;
-    private final BooleanSupplier processorsAreScarce;
+    private final Supplier<Processors> processors;
     private final Map<EventLoop, Rounds> loops = new ConcurrentHashMap<>();
 
     /** @param handler of all requests, in whatever round */
-    public ProduceRounds(ProduceHandler handler, BooleanSupplier processorsAreScarce) {
+    public ProduceRounds(ProduceHandler handler, Supplier<Processors> processors) {
         this.handler = handler;
-        this.processorsAreScarce = processorsAreScarce;
+        this.processors = processors;
     }
 
     @Override
@@ -46,7 +54,7 @@ public final class ProduceRounds implements Handler<ProduceRequest, ProduceRespo
     @Override
     public CompletableFuture<ProduceResponse> handle(RequestContext context, ProduceRequest request) {
         Rounds rounds = loops.computeIfAbsent(context.loop(), Rounds::new);
-        boolean waits = rounds.holds(context.connectionId()) || isLarge(request) && processorsAreScarce.getAsBoolean();
+        boolean waits = rounds.holds(context.connectionId()) || isLarge(request) && processors.get() != Processors.FREE;
         return waits ? rounds.hold(context, request) : handler.handle(context, request);
     }
 
@@ -85,6 +93,9 @@ public final class ProduceRounds implements Handler<ProduceRequest, ProduceRespo
         /** With so many the next round need not wait for more; out of reach while one is under way. */
         private int enough = Integer.MAX_VALUE;
 
+        /** Whether the last round had several requests of one connection. */
+        private boolean pipelined;
+
         Rounds(EventLoop loop) {
             this.loop = loop;
         }
@@ -98,7 +109,7 @@ public final class ProduceRounds implements Handler<ProduceRequest, ProduceRespo
             held.add(next);
             connections.add(context.connectionId());
             if (held.size() == 1) {
-                start = loop.schedule(this::start, unanswered == 0 ? GATHER_MS : MOST_MS);
+                start = loop.schedule(this::start, unanswered == 0 ? gatherMs() : MOST_MS);
             }
             if (held.size() >= enough) {
                 start.cancel();
@@ -107,9 +118,19 @@ public final class ProduceRounds implements Handler<ProduceRequest, ProduceRespo
             return next.answer;
         }
 
+        /**
+         * Where there is no processor to be had, a larger round gives back more time than it takes to gather. But not to producers that
+         * send nothing while they wait: those that wait for each answer, and those whose window is full.
+         */
+        private long gatherMs() {
+            boolean worthIt = pipelined && most <= WINDOW && processors.get() == Processors.EXHAUSTED;
+            return worthIt ? LONG_GATHER_MS : GATHER_MS;
+        }
+
         private void start() {
             List<Held> requests = held;
             held = new ArrayList<>();
+            pipelined = requests.size() > connections.size();
             connections.clear();
             size = requests.size();
             unanswered = size;
@@ -135,7 +156,7 @@ public final class ProduceRounds implements Handler<ProduceRequest, ProduceRespo
             enough = most;
             if (!held.isEmpty()) {
                 start.cancel();
-                start = loop.schedule(this::start, GATHER_MS);
+                start = loop.schedule(this::start, gatherMs());
             }
         }
     }

@@ -13,8 +13,8 @@ public interface Scheduler {
     /** Runs tasks that block (file reads, fdatasync, recovery). Results go back to a loop as a task. */
     Executor blocking();
 
-    /** Whether threads have to wait for a processor, whoever has them. In a simulation they never do. */
-    default boolean processorsAreScarce() {
-        return false;
+    /** How busy the processors have been lately. In a simulation they are always free. */
+    default Processors processors() {
+        return Processors.FREE;
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.net;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.Scheduler;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -40,7 +41,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private final NettyTransport transport;
     private final EventLoopGroup group;
     private final List<NettyLoop> loops = new ArrayList<>();
-    private final ProcessorLoad processors = ProcessorLoad.ofSystem();
+    private final ProcessorLoad load = ProcessorLoad.ofSystem();
     private final ThreadPoolExecutor blocking;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
@@ -97,8 +98,8 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
-    public boolean processorsAreScarce() {
-        return processors.areScarce();
+    public Processors processors() {
+        return load.processors();
     }
 
     NettyTransport transport() {

@@ -2,6 +2,7 @@ package io.flotilla.broker.net;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.SystemClock;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,14 +14,14 @@ import java.util.function.DoubleSupplier;
  */
 final class ProcessorLoad {
     private static final long LOOK_NANOS = 1_000_000_000;
-    private static final double SCARCE = 0.85;
+    private static final double EXHAUSTED = 0.85;
     /** Much less, for what is done about scarce processors frees a part of them, and would come to an end by that. */
     private static final double FREE = 0.5;
 
     private final Clock clock;
     private final DoubleSupplier loadSinceLastCall;
     private final AtomicLong lookedNanos;
-    private volatile boolean scarce;
+    private volatile Processors processors = Processors.FREE;
 
     /** @param loadSinceLastCall 0 to 1, or negative where it is not known */
     ProcessorLoad(Clock clock, DoubleSupplier loadSinceLastCall) {
@@ -37,13 +38,20 @@ final class ProcessorLoad {
         return new ProcessorLoad(new SystemClock(), load);
     }
 
-    /** Whether threads have to wait for a processor; stays so until half of them is free. */
-    boolean areScarce() {
+    /** As they were between the last two looks. */
+    Processors processors() {
         long now = clock.nanoTime();
         long looked = lookedNanos.get();
         if (now - looked >= LOOK_NANOS && lookedNanos.compareAndSet(looked, now)) {
-            scarce = loadSinceLastCall.getAsDouble() > (scarce ? FREE : SCARCE);
+            processors = at(loadSinceLastCall.getAsDouble());
         }
-        return scarce;
+        return processors;
+    }
+
+    private Processors at(double load) {
+        if (load > EXHAUSTED) {
+            return Processors.EXHAUSTED;
+        }
+        return load > FREE && processors != Processors.FREE ? Processors.SCARCE : Processors.FREE;
     }
 }

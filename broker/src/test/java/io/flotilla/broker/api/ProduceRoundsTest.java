@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.partition.Batches;
 import io.flotilla.broker.partition.TestCluster;
 import io.flotilla.wire.frame.ErrorCode;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ProduceRoundsTest {
-    private static final String LARGE = "x".repeat(32 << 10);
+    private static final String LARGE = "x".repeat(30_000);
     private static final String SMALL = "x";
 
     @Order(1)
@@ -31,7 +32,7 @@ class ProduceRoundsTest {
 
     private final TestClient client = new TestClient(cluster);
     private final TestClient other = new TestClient(cluster);
-    private boolean scarce = true;
+    private Processors processors = Processors.SCARCE;
     private int leader;
     private ProduceRounds rounds;
 
@@ -39,7 +40,7 @@ class ProduceRoundsTest {
     void findLeader() {
         leader = cluster.awaitLeader();
         rounds = new ProduceRounds(
-                new ProduceHandler(TestClient.partitions(cluster, leader), cluster.loop), () -> scarce);
+                new ProduceHandler(TestClient.partitions(cluster, leader), cluster.loop), () -> processors);
     }
 
     private static ProduceRequest.Builder request(String value) {
@@ -69,7 +70,7 @@ class ProduceRoundsTest {
 
     @Test
     void whileProcessorsAreFreeNothingWaits() {
-        scarce = false;
+        processors = Processors.FREE;
         assertThat(produce(client, LARGE)).isDone();
     }
 
@@ -126,6 +127,44 @@ class ProduceRoundsTest {
         assertThat(appended()).as("there were three at once lately").isEqualTo(4);
         produce(client, LARGE);
         assertThat(appended()).isEqualTo(6);
+    }
+
+    /** Has a round with a request of each of these, and returns for how many milliseconds the next one waits for a second request. */
+    private int gatheringAfter(TestClient... senders) {
+        for (TestClient sender : senders) {
+            produce(sender, LARGE);
+        }
+        cluster.loop.advance(5);
+        CompletableFuture<ProduceResponse> next = produce(client, LARGE);
+        int waitedMs = 0;
+        for (; !next.isDone() && waitedMs < 100; waitedMs++) {
+            cluster.loop.advance(1);
+        }
+        return waitedMs;
+    }
+
+    @Test
+    void whereProcessorsAreExhaustedAProducerHasLongerToFillItsWindow() {
+        processors = Processors.EXHAUSTED;
+        assertThat(gatheringAfter(client, client, client, client, client)).isEqualTo(25);
+    }
+
+    @Test
+    void whereProcessorsAreLeftItHasAMoment() {
+        assertThat(gatheringAfter(client, client, client, client, client)).isEqualTo(5);
+    }
+
+    @Test
+    void producersThatWaitForEachAnswerDoNotWaitLongForEachOther() {
+        processors = Processors.EXHAUSTED;
+        assertThat(gatheringAfter(client, other)).isEqualTo(5);
+    }
+
+    @Test
+    void aProducerThatFillsItsWindowDoesNotWaitLongForAnother() {
+        processors = Processors.EXHAUSTED;
+        assertThat(gatheringAfter(client, client, client, client, client, other))
+                .isEqualTo(5);
     }
 
     @Test
@@ -196,7 +235,8 @@ class ProduceRoundsTest {
                 return millis();
             }
         };
-        rounds = new ProduceRounds(new ProduceHandler(TestClient.partitions(cluster, leader), outOfMemory), () -> true);
+        rounds = new ProduceRounds(
+                new ProduceHandler(TestClient.partitions(cluster, leader), outOfMemory), () -> processors);
         CompletableFuture<ProduceResponse> first = produce(client, LARGE);
         CompletableFuture<ProduceResponse> second = produce(other, LARGE);
         cluster.loop.advance(5);

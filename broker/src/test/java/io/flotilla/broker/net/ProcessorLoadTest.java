@@ -3,6 +3,7 @@ package io.flotilla.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Processors;
 import org.junit.jupiter.api.Test;
 
 class ProcessorLoadTest {
@@ -12,7 +13,7 @@ class ProcessorLoadTest {
     private double load;
     private int looks;
 
-    private final ProcessorLoad processors = new ProcessorLoad(
+    private final ProcessorLoad watch = new ProcessorLoad(
             new Clock() {
                 @Override
                 public long millis() {
@@ -29,32 +30,33 @@ class ProcessorLoadTest {
                 return load;
             });
 
-    private boolean scarceAt(double loadNow) {
+    private Processors at(double loadNow) {
         nanos += SECOND;
         load = loadNow;
-        return processors.areScarce();
+        return watch.processors();
     }
 
     @Test
     void processorsStayScarceUntilHalfIsFree() {
-        assertThat(scarceAt(0.84)).isFalse();
-        assertThat(scarceAt(0.86)).isTrue();
-        assertThat(scarceAt(0.51)).isTrue();
-        assertThat(scarceAt(0.49)).isFalse();
-        assertThat(scarceAt(0.84)).isFalse();
+        assertThat(at(0.84)).isEqualTo(Processors.FREE);
+        assertThat(at(0.86)).isEqualTo(Processors.EXHAUSTED);
+        assertThat(at(0.84)).isEqualTo(Processors.SCARCE);
+        assertThat(at(0.51)).isEqualTo(Processors.SCARCE);
+        assertThat(at(0.49)).isEqualTo(Processors.FREE);
+        assertThat(at(0.84)).isEqualTo(Processors.FREE);
     }
 
     @Test
     void anUnknownLoadIsNone() {
-        assertThat(scarceAt(-1)).isFalse();
+        assertThat(at(-1)).isEqualTo(Processors.FREE);
     }
 
     @Test
     void theSystemIsNotAskedEachTime() {
-        scarceAt(1);
+        at(1);
         for (int i = 0; i < 100; i++) {
             nanos += SECOND / 200;
-            assertThat(processors.areScarce()).isTrue();
+            assertThat(watch.processors()).isEqualTo(Processors.EXHAUSTED);
         }
         assertThat(looks).isEqualTo(1);
     }
