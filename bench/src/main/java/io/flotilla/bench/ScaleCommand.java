@@ -47,8 +47,8 @@ public final class ScaleCommand implements Callable<Integer> {
                 .orElseThrow(() -> common.refuse("--axis: there is no '" + axis + "'; there are " + Axis.names()));
         List<Integer> at = points == null ? chosen.points() : points();
         common.check();
-        if (common.systems(SystemUnderTest.FLOTILLA.option()).contains(SystemUnderTest.INSTANT)) {
-            throw common.refuse("--systems: instant keeps nothing that could be restarted, and has no curves");
+        if (common.systems(SystemUnderTest.FLOTILLA.option()).stream().anyMatch(SystemUnderTest::isStandIn)) {
+            throw common.refuse("--systems: instant and bare keep nothing that could be restarted, and have no curves");
         }
         return Session.run(common, spec.commandLine().getErr(), session -> {
             ScaleRun run = new ScaleRun(session, common, chosen, at);

@@ -129,7 +129,7 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     private void startBrokers() throws IOException {
-        int programsNeeded = system == SystemUnderTest.INSTANT ? 1 : BROKERS;
+        int programsNeeded = system.isStandIn() ? 1 : BROKERS;
         for (int id = 1; id <= programsNeeded; id++) {
             List<String> command = new ArrayList<>(List.of(OwnSession.program()));
             command.addAll(command(id));
@@ -155,8 +155,13 @@ public final class BenchCluster implements AutoCloseable {
         return switch (system) {
             case FLOTILLA, FLOTILLA_WRITE_CACHING, FLOTILLA_OTHER -> flotilla(id);
             case KAFKA, KAFKA_FSYNC -> kafka(id);
-            case INSTANT -> programs.ownCommand(InstantBrokers.class, ports.toArray());
+            case INSTANT -> programs.ownCommand(InstantBrokers.class, portList());
+            case BARE -> programs.ownCommand(InstantBrokers.class, portList(), directory);
         };
+    }
+
+    private String portList() {
+        return ports.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     private List<String> flotilla(int id) {

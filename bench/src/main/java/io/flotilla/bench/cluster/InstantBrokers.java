@@ -18,23 +18,24 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
  * A program: brokers that acknowledge every record at once, and keep and copy none. What Kafka's tools reach with them is what
  * they reach at most on a machine, whatever the broker; a target beyond it cannot be met there. One process stands for all brokers, with
- * a thread for each connection.
+ * a thread for each connection. With {@link BareReplicas} they tell the same of brokers that keep three replicas.
  */
 final class InstantBrokers {
     /** Produce requests name topics up to version 12, later ones have their ids. */
@@ -59,68 +60,61 @@ final class InstantBrokers {
                 .toList();
     }
 
-    /** Arguments: the port of each broker. Runs until it is killed. */
+    /**
+     * Arguments: the ports of the brokers, with commas between; and a directory, if each is to have {@link BareReplicas}. Runs until it is
+     * killed.
+     */
     public static void main(String[] arguments) throws Exception {
-        start(Arrays.stream(arguments).map(Integer::valueOf).toList());
+        List<Integer> ports =
+                Arrays.stream(arguments[0].split(",")).map(Integer::valueOf).toList();
+        start(ports, arguments.length > 1 ? Path.of(arguments[1]) : null);
         Thread.currentThread().join();
     }
 
-    /** Serves on 127.0.0.1 from when it returns until this program ends. */
-    static void start(List<Integer> ports) throws IOException {
+    /**
+     * Serves on 127.0.0.1 from when it returns until this program ends.
+     *
+     * @param data where the brokers have their {@link BareReplicas}; null for none
+     */
+    static void start(List<Integer> ports, Path data) throws IOException {
         InstantBrokers brokers = new InstantBrokers(ports);
         for (int port : ports) {
+            IntConsumer received =
+                    data == null ? bytes -> {} : BareReplicas.start(data.resolve("broker-" + port))::received;
             ServerSocketChannel server = ServerSocketChannel.open();
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            inBackground(() -> brokers.accept(server));
+            Blocking.inBackground(() -> brokers.accept(server, received));
         }
-    }
-
-    private static void inBackground(Runnable work) {
-        Thread thread = new Thread(work);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static ApiVersion versions(ApiKey api, short highest) {
         return new ApiVersion(api.number(), api.lowestAdvertisedVersion(), highest);
     }
 
-    private void accept(ServerSocketChannel server) {
-        try {
-            while (true) {
-                SocketChannel client = server.accept();
-                inBackground(() -> converse(client));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("no more connections are taken", e);
+    private void accept(ServerSocketChannel server, IntConsumer received) throws IOException {
+        while (true) {
+            SocketChannel client = server.accept();
+            Blocking.inBackground(() -> converse(client, received));
         }
     }
 
-    private void converse(SocketChannel client) {
+    /** @param received told the bytes of each request, once it is answered */
+    private void converse(SocketChannel client, IntConsumer received) {
         try (client) {
             ByteBuffer length = ByteBuffer.allocateDirect(Frames.LENGTH_BYTES);
             ByteBuffer frame = ByteBuffer.allocateDirect(1 << 20);
-            while (read(client, length.clear())) {
+            while (Blocking.fill(length.clear(), client)) {
                 int size = length.getInt(0);
                 frame = size <= frame.capacity() ? frame : ByteBuffer.allocateDirect(size);
-                if (!read(client, frame.clear().limit(size))) {
+                if (!Blocking.fill(frame.clear().limit(size), client)) {
                     return;
                 }
                 answer(client, Unpooled.wrappedBuffer(frame.flip()));
+                received.accept(size);
             }
         } catch (IOException e) {
             // A client that goes need not say so.
         }
-    }
-
-    /** Fills a buffer; false if the client has gone. */
-    private static boolean read(SocketChannel client, ByteBuffer into) throws IOException {
-        while (into.hasRemaining()) {
-            if (client.read(into) < 0) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private void answer(SocketChannel client, ByteBuf frame) throws IOException {

@@ -20,7 +20,12 @@ public enum SystemUnderTest {
     INSTANT(
             "instant",
             "No broker",
-            "acknowledges everything at once and keeps nothing: what Kafka's tools reach here at most, whatever the broker");
+            "acknowledges everything at once and keeps nothing: what Kafka's tools reach here at most, whatever the broker"),
+    BARE(
+            "bare",
+            "Sockets and files alone",
+            "acknowledges everything at once, and sends, writes and syncs as many bytes as three replicas take, a megabyte at a time:"
+                    + " what the tools reach where the system does its part and the broker costs nothing");
 
     private final String option;
     private final String label;
@@ -53,6 +58,11 @@ public enum SystemUnderTest {
 
     public boolean isKafka() {
         return this == KAFKA || this == KAFKA_FSYNC;
+    }
+
+    /** Whether it only stands in for brokers: one process that takes records, and cannot give them back. */
+    public boolean isStandIn() {
+        return this == INSTANT || this == BARE;
     }
 
     /** Whether this is what others are compared with. */

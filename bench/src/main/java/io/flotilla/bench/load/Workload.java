@@ -125,7 +125,7 @@ public enum Workload {
 
     /** Whether a system can do it: what keeps nothing has nothing to read, to leave alone or to lose. */
     public boolean isFor(SystemUnderTest system) {
-        return system != SystemUnderTest.INSTANT || PRODUCING.contains(this);
+        return !system.isStandIn() || PRODUCING.contains(this);
     }
 
     /** How many GB brokers may keep of it together; most do not keep one. A fast machine sends more in the same time. */

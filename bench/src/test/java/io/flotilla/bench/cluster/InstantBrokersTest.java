@@ -2,6 +2,9 @@ package io.flotilla.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -12,12 +15,13 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class InstantBrokersTest {
     @Test
     void kafkasClientsTakeThemForACluster() throws Exception {
         List<Integer> ports = FreePorts.find(3);
-        InstantBrokers.start(ports);
+        InstantBrokers.start(ports, null);
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
                 ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
@@ -41,5 +45,26 @@ class InstantBrokersTest {
                         .isEqualTo(partition);
             }
         }
+    }
+
+    @Test
+    void bareReplicasWriteAsMuchAsWasSentThreeTimes(@TempDir Path data) throws Exception {
+        List<Integer> ports = FreePorts.find(1);
+        InstantBrokers.start(ports, data);
+        Map<String, Object> config = Map.of("bootstrap.servers", "127.0.0.1:" + ports.get(0));
+        try (Admin admin = Admin.create(config);
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("t", 1, (short) 3))).all().get(30, TimeUnit.SECONDS);
+            for (int i = 0; i < 21; i++) {
+                producer.send(new ProducerRecord<>("t", "x".repeat(BareReplicas.PIECE_BYTES / 2)));
+            }
+        }
+        File[] files = data.resolve("broker-" + ports.get(0)).toFile().listFiles();
+        long wanted = 10L * BareReplicas.PIECE_BYTES;
+        for (int i = 0; i < 6_000 && Arrays.stream(files).anyMatch(file -> file.length() < wanted); i++) {
+            Thread.sleep(10);
+        }
+        assertThat(files).extracting(File::length).containsExactly(wanted, wanted, wanted);
     }
 }
