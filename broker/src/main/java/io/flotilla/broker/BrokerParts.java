@@ -201,7 +201,7 @@ final class BrokerParts {
                 config);
         this.scrubber = new Scrubber(
                 loop,
-                environment.scheduler().blocking(),
+                environment.scheduler(),
                 replicas,
                 copies,
                 config.get(StorageProperties.SCRUB_INTERVAL_MS),

@@ -1,6 +1,8 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Processors;
+import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RangeChecksumRequest;
@@ -12,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reads what lies on disks before a user does. Of each partition led here, range by range, all replicas compute the checksum
  * of the committed entries: whoever reads damage repairs it, and replicas that differ although each is sound in itself are
- * reported, for no disk does that. One range is under way at a time, and pauses keep the rate. On one loop.
+ * reported, for no disk does that. One range is under way at a time, and pauses keep the rate. A partition is read as far as it was
+ * committed when its turn came, for it may grow faster than it is read. On one loop.
  */
 public final class Scrubber {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
@@ -29,8 +31,11 @@ public final class Scrubber {
     /** After which what could not be read is read again. */
     private static final long RETRY_MS = 2_000;
 
+    /** Pauses are so many times as long where processors are busy: clients come first, but a pass must come to an end. */
+    private static final int SLOWER_WHEN_BUSY = 4;
+
     private final EventLoop loop;
-    private final Executor blocking;
+    private final Scheduler scheduler;
     private final Replicas replicas;
     private final PeerCopies peers;
     private final long intervalMs;
@@ -39,15 +44,18 @@ public final class Scrubber {
     private final Counter differences;
     private final Deque<Replica> left = new ArrayDeque<>();
 
+    /** The index up to which the partition is read whose turn it is. */
+    private long endIndex;
+
     /**
-     * @param blocking where checksums are computed
+     * @param scheduler where checksums are computed, and how busy that is
      * @param intervalMs time between two passes; 0 for none
      * @param scrubbedBytes counts what was read of the replicas here
      * @param differences counts ranges that differ between sound replicas
      */
     public Scrubber(
             EventLoop loop,
-            Executor blocking,
+            Scheduler scheduler,
             Replicas replicas,
             PeerCopies peers,
             long intervalMs,
@@ -55,7 +63,7 @@ public final class Scrubber {
             Counter scrubbedBytes,
             Counter differences) {
         this.loop = loop;
-        this.blocking = blocking;
+        this.scheduler = scheduler;
         this.replicas = replicas;
         this.peers = peers;
         this.intervalMs = intervalMs;
@@ -84,6 +92,7 @@ public final class Scrubber {
         if (replica == null) {
             loop.schedule(this::pass, intervalMs);
         } else {
+            endIndex = Long.MAX_VALUE;
             scrub(replica, 0);
         }
     }
@@ -94,7 +103,7 @@ public final class Scrubber {
         CompletableFuture.supplyAsync(
                         () -> {
                             replica.group().core().configuration().members().forEach(members::add);
-                            return RangeChecksums.of(replica, range, blocking);
+                            return RangeChecksums.of(replica, range, scheduler.blocking());
                         },
                         replica.loop())
                 .thenCompose(computed -> computed)
@@ -122,6 +131,7 @@ public final class Scrubber {
             next();
             return;
         }
+        endIndex = Math.min(endIndex, here.commitIndex());
         scrubbedBytes.add(here.bytes());
         Map<Integer, CompletableFuture<RangeChecksumResponse>> answers = new TreeMap<>();
         for (int member : members) {
@@ -133,14 +143,18 @@ public final class Scrubber {
                 .whenCompleteAsync(
                         (all, unanswered) -> {
                             answers.forEach((member, answer) -> judge(replica, here, member, answer));
-                            long pauseMs = here.bytes() * MS_PER_SECOND / bytesPerSecond;
-                            loop.schedule(() -> goOn(replica, here.lastIndex() + 1), Math.max(1, pauseMs));
+                            loop.schedule(() -> goOn(replica, here.lastIndex() + 1), pauseMs(here.bytes()));
                         },
                         loop);
     }
 
+    private long pauseMs(long bytes) {
+        int times = scheduler.processors() == Processors.FREE ? 1 : SLOWER_WHEN_BUSY;
+        return Math.max(1, times * bytes * MS_PER_SECOND / bytesPerSecond);
+    }
+
     private void goOn(Replica replica, long index) {
-        if (replica.isLeading()) {
+        if (index <= endIndex && replica.isLeading()) {
             scrub(replica, index);
         } else {
             next();

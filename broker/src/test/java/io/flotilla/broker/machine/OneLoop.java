@@ -1,11 +1,16 @@
 package io.flotilla.broker.machine;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.Scheduler;
 import java.util.concurrent.Executor;
 
 /** A process with a single event loop, which a test moves. */
-public record OneLoop(EventLoop loop, Executor blocking) implements Scheduler {
+public record OneLoop(EventLoop loop, Executor blocking, Processors processors) implements Scheduler {
+    public OneLoop(EventLoop loop, Executor blocking) {
+        this(loop, blocking, Processors.FREE);
+    }
+
     @Override
     public int loops() {
         return 1;

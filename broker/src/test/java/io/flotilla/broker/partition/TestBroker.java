@@ -11,6 +11,7 @@ import io.flotilla.broker.cluster.MetadataImage;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.machine.OneLoop;
 import io.flotilla.broker.machine.TestLoop;
@@ -327,6 +328,20 @@ public final class TestBroker {
     /** Compacts a replica as far as it can be now. */
     CompletableFuture<Compaction.Outcome> compact(Replica replica) {
         return new Compaction(replica, loop, disk, loop, copies, 1 << 20, Double.MAX_VALUE, new Metrics()).run();
+    }
+
+    /** A scrub of what this broker leads; not begun. */
+    Scrubber scrubber(long intervalMs, long bytesPerSecond, Processors processors) {
+        Metrics metrics = new Metrics();
+        return new Scrubber(
+                loop,
+                new OneLoop(loop, disk, processors),
+                replicas,
+                copies,
+                intervalMs,
+                bytesPerSecond,
+                metrics.scrubbedBytes,
+                metrics.replicaDifferences);
     }
 
     /** Ends the process in good order. */
