@@ -59,9 +59,8 @@ public final class MicroCommand implements Callable<Integer> {
             names = "--jvm",
             paramLabel = "OPTIONS",
             description =
-                    "Options for the JVM that is measured (default: those that matter of a broker's on a small machine, ${DEFAULT-VALUE}).")
-    private String jvm = "-Xms1g -Xmx1g -XX:MaxNewSize=128m -XX:+UseSerialGC -XX:FreqInlineSize=35 -XX:MaxInlineLevel=3"
-            + " -XX:InlineSmallCode=300 -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0";
+                    "Options for the JVM that is measured (default: those that matter of a broker's, ${DEFAULT-VALUE}).")
+    private String jvm = "-Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxNewSize=128m -XX:TieredStopAtLevel=1";
 
     @Option(
             names = "--docs",

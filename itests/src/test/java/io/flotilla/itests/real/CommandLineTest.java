@@ -139,12 +139,12 @@ class CommandLineTest {
     }
 
     @Test
-    void aBrokerIsCompiledSparinglyWhereProcessorsAreFew() throws Exception {
+    void aBrokerHasTheSecondCompilerWhereThereAreProcessorsToSpare() throws Exception {
         program("jdk/bin/java", "echo \"$@\"");
         program("bin/getconf", "echo $PROCESSORS");
-        assertThat(run(withFakes("PROCESSORS=2", "start"), "").out()).contains(" -XX:MaxInlineLevel=3 ");
+        assertThat(run(withFakes("PROCESSORS=2", "start"), "").out()).contains(" -XX:TieredStopAtLevel=1 ");
         if (!Files.exists(CPU_LIMIT) || Files.readString(CPU_LIMIT).startsWith("max")) {
-            assertThat(run(withFakes("PROCESSORS=4", "start"), "").out()).doesNotContain("MaxInlineLevel");
+            assertThat(run(withFakes("PROCESSORS=4", "start"), "").out()).contains(" -XX:TieredStopAtLevel=4 ");
         }
     }
 
