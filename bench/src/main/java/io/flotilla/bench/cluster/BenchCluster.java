@@ -313,6 +313,11 @@ public final class BenchCluster implements AutoCloseable {
         return pids().stream().mapToLong(ProcessFigures::writtenBytes).sum();
     }
 
+    /** Bytes that all brokers together have had their disks read so far: what was not in the page cache. */
+    public long readBytes() {
+        return pids().stream().mapToLong(ProcessFigures::readBytes).sum();
+    }
+
     /** How often threads of all brokers have been woken so far. */
     public long wakeUps() {
         return pids().stream().mapToLong(ProcessFigures::wakeUps).sum();

@@ -55,6 +55,11 @@ public final class ProcessFigures {
         return number(read(pid, "io"), "write_bytes:");
     }
 
+    /** Bytes that the disk was asked for on its behalf, with what the system read ahead; 0 when it has ended. */
+    static long readBytes(long pid) {
+        return number(read(pid, "io"), "read_bytes:");
+    }
+
     /** How often its threads have gone to sleep and were woken since they began; threads that have ended do not count. */
     static long wakeUps(long pid) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {

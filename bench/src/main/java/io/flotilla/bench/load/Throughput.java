@@ -70,11 +70,19 @@ final class Throughput {
         target.tools().consume(TOPIC_1K, records / 3);
         target.onMeasured().begin();
         double cpuBefore = target.cluster().cpuSeconds();
+        long readBefore = target.cluster().readBytes();
         Consumed consumed = target.tools().consume(TOPIC_1K, records);
         double cpu = target.cluster().cpuSeconds() - cpuBefore;
+        double read = target.cluster().readBytes() - readBefore;
+        double bytes = consumed.mb() * BYTES_PER_MB;
         return Map.of(
-                "mb_s", consumed.mbPerSecond(),
-                "fetch_mb_s", consumed.fetchMbPerSecond(),
-                "cpu_s_per_gb", cpu * BYTES_PER_GB / (consumed.mb() * BYTES_PER_MB));
+                "mb_s",
+                consumed.mbPerSecond(),
+                "fetch_mb_s",
+                consumed.fetchMbPerSecond(),
+                "cpu_s_per_gb",
+                cpu * BYTES_PER_GB / bytes,
+                "from_disk_pct",
+                100 * read / bytes);
     }
 }

@@ -41,7 +41,8 @@ public enum Workload {
             List.of(
                     Metric.more("mb_s", "MB/s", 1.1, Double.NaN),
                     Metric.more("fetch_mb_s", "MB/s"),
-                    Metric.less("cpu_s_per_gb", "s/GB", 0.7, Double.NaN)),
+                    Metric.less("cpu_s_per_gb", "s/GB", 0.7, Double.NaN),
+                    Metric.less("from_disk_pct", "% of the bytes")),
             Throughput::consume),
     END_TO_END(
             "end_to_end",
