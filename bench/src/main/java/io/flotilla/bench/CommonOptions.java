@@ -30,7 +30,7 @@ final class CommonOptions {
             paramLabel = "LIST",
             description =
                     "Whom to measure, with commas between: flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync,"
-                            + " instant, bare"
+                            + " instant, bare, bare-durable"
                             + " (default: those to compare are flotilla,kafka, else flotilla alone).")
     private String systems;
 

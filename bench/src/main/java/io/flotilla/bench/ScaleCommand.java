@@ -48,7 +48,8 @@ public final class ScaleCommand implements Callable<Integer> {
         List<Integer> at = points == null ? chosen.points() : points();
         common.check();
         if (common.systems(SystemUnderTest.FLOTILLA.option()).stream().anyMatch(SystemUnderTest::isStandIn)) {
-            throw common.refuse("--systems: instant and bare keep nothing that could be restarted, and have no curves");
+            throw common.refuse(
+                    "--systems: instant, bare and bare-durable keep nothing that could be restarted, and have no curves");
         }
         return Session.run(common, spec.commandLine().getErr(), session -> {
             ScaleRun run = new ScaleRun(session, common, chosen, at);

@@ -155,8 +155,8 @@ public final class BenchCluster implements AutoCloseable {
         return switch (system) {
             case FLOTILLA, FLOTILLA_WRITE_CACHING, FLOTILLA_OTHER -> flotilla(id);
             case KAFKA, KAFKA_FSYNC -> kafka(id);
-            case INSTANT -> programs.ownCommand(InstantBrokers.class, portList());
-            case BARE -> programs.ownCommand(InstantBrokers.class, portList(), directory);
+            case INSTANT, BARE, BARE_DURABLE ->
+                programs.ownCommand(InstantBrokers.class, system.option(), portList(), directory);
         };
     }
 

@@ -36,4 +36,12 @@ final class Blocking {
         }
         return true;
     }
+
+    /** Writes what remains of two buffers, with one system call if the socket has room. */
+    static void write(SocketChannel to, ByteBuffer head, ByteBuffer body) throws IOException {
+        ByteBuffer[] parts = {head, body};
+        while (body.hasRemaining()) {
+            to.write(parts);
+        }
+    }
 }

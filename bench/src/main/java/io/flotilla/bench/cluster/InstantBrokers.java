@@ -20,6 +20,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -29,13 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
  * A program: brokers that acknowledge every record at once, and keep and copy none. What Kafka's tools reach with them is what
  * they reach at most on a machine, whatever the broker; a target beyond it cannot be met there. One process stands for all brokers, with
- * a thread for each connection. With {@link BareReplicas} they tell the same of brokers that keep three replicas.
+ * a thread for each connection. With other {@link StandInReplicas} they tell the same of brokers that keep three replicas.
  */
 final class InstantBrokers {
     /** Produce requests name topics up to version 12, later ones have their ids. */
@@ -60,30 +60,26 @@ final class InstantBrokers {
                 .toList();
     }
 
-    /**
-     * Arguments: the ports of the brokers, with commas between; and a directory, if each is to have {@link BareReplicas}. Runs until it is
-     * killed.
-     */
+    /** Arguments: the name of a stand-in; the ports of the brokers, with commas between; a directory. Runs until it is killed. */
     public static void main(String[] arguments) throws Exception {
         List<Integer> ports =
-                Arrays.stream(arguments[0].split(",")).map(Integer::valueOf).toList();
-        start(ports, arguments.length > 1 ? Path.of(arguments[1]) : null);
+                Arrays.stream(arguments[1].split(",")).map(Integer::valueOf).toList();
+        start(SystemUnderTest.named(arguments[0]).orElseThrow(), ports, Path.of(arguments[2]));
         Thread.currentThread().join();
     }
 
     /**
      * Serves on 127.0.0.1 from when it returns until this program ends.
      *
-     * @param data where the brokers have their {@link BareReplicas}; null for none
+     * @param data where the brokers have the files of their {@link StandInReplicas}, if any
      */
-    static void start(List<Integer> ports, Path data) throws IOException {
+    static void start(SystemUnderTest standIn, List<Integer> ports, Path data) throws IOException {
         InstantBrokers brokers = new InstantBrokers(ports);
         for (int port : ports) {
-            IntConsumer received =
-                    data == null ? bytes -> {} : BareReplicas.start(data.resolve("broker-" + port))::received;
+            StandInReplicas replicas = StandInReplicas.start(standIn, data.resolve("broker-" + port));
             ServerSocketChannel server = ServerSocketChannel.open();
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            Blocking.inBackground(() -> brokers.accept(server, received));
+            Blocking.inBackground(() -> brokers.accept(server, replicas));
         }
     }
 
@@ -91,15 +87,15 @@ final class InstantBrokers {
         return new ApiVersion(api.number(), api.lowestAdvertisedVersion(), highest);
     }
 
-    private void accept(ServerSocketChannel server, IntConsumer received) throws IOException {
+    private void accept(ServerSocketChannel server, StandInReplicas replicas) throws IOException {
         while (true) {
-            SocketChannel client = server.accept();
-            Blocking.inBackground(() -> converse(client, received));
+            // As real brokers do: else an answer waits until the one before it is acknowledged.
+            SocketChannel client = server.accept().setOption(StandardSocketOptions.TCP_NODELAY, true);
+            Blocking.inBackground(() -> converse(client, replicas));
         }
     }
 
-    /** @param received told the bytes of each request, once it is answered */
-    private void converse(SocketChannel client, IntConsumer received) {
+    private void converse(SocketChannel client, StandInReplicas replicas) {
         try (client) {
             ByteBuffer length = ByteBuffer.allocateDirect(Frames.LENGTH_BYTES);
             ByteBuffer frame = ByteBuffer.allocateDirect(1 << 20);
@@ -109,27 +105,33 @@ final class InstantBrokers {
                 if (!Blocking.fill(frame.clear().limit(size), client)) {
                     return;
                 }
-                answer(client, Unpooled.wrappedBuffer(frame.flip()));
-                received.accept(size);
+                take(client, Unpooled.wrappedBuffer(frame.flip()), replicas);
             }
         } catch (IOException e) {
             // A client that goes need not say so.
         }
     }
 
-    private void answer(SocketChannel client, ByteBuf frame) throws IOException {
+    private void take(SocketChannel client, ByteBuf frame, StandInReplicas replicas) {
+        int size = frame.readableBytes();
         RequestHeader header = Frames.readRequestHeader(frame);
         ApiKey api = ApiKey.of(header.requestApiKey()).orElseThrow();
         short version = header.requestApiVersion();
         ApiMessage response = response(api.readRequest(frame, version));
         ByteBuf body =
                 FrameEncoder.response(UnpooledByteBufAllocator.DEFAULT, response, version, header.correlationId());
-        ByteBuffer[] parts = {ByteBuffer.allocate(Frames.LENGTH_BYTES).putInt(0, body.readableBytes()), body.nioBuffer()
-        };
-        while (parts[1].hasRemaining()) {
-            client.write(parts);
+        replicas.take(api == ApiKey.PRODUCE ? size : 0, () -> send(client, body));
+    }
+
+    private static void send(SocketChannel client, ByteBuf body) {
+        try {
+            ByteBuffer length = ByteBuffer.allocate(Frames.LENGTH_BYTES).putInt(0, body.readableBytes());
+            Blocking.write(client, length, body.nioBuffer());
+        } catch (IOException e) {
+            // The client has gone, as the thread that reads from it finds out.
+        } finally {
+            body.release();
         }
-        body.release();
     }
 
     private ApiMessage response(ApiMessage request) {

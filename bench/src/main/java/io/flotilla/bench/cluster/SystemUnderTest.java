@@ -25,7 +25,12 @@ public enum SystemUnderTest {
             "bare",
             "Sockets and files alone",
             "acknowledges everything at once, and sends, writes and syncs as many bytes as three replicas take, a megabyte at a time:"
-                    + " what the tools reach where the system does its part and the broker costs nothing");
+                    + " what the tools reach where the system does its part and the broker costs nothing"),
+    BARE_DURABLE(
+            "bare-durable",
+            "Sockets and files alone, waited for",
+            "acknowledges when as many bytes are synced in two files, one of them behind a socket, and writes a third later:"
+                    + " what the tools reach where Flotilla's promise is kept and the broker costs nothing");
 
     private final String option;
     private final String label;
@@ -62,7 +67,7 @@ public enum SystemUnderTest {
 
     /** Whether it only stands in for brokers: one process that takes records, and cannot give them back. */
     public boolean isStandIn() {
-        return this == INSTANT || this == BARE;
+        return this == INSTANT || this == BARE || this == BARE_DURABLE;
     }
 
     /** Whether this is what others are compared with. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -18,10 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class InstantBrokersTest {
+    @TempDir
+    Path data;
+
     @Test
     void kafkasClientsTakeThemForACluster() throws Exception {
         List<Integer> ports = FreePorts.find(3);
-        InstantBrokers.start(ports, null);
+        InstantBrokers.start(SystemUnderTest.INSTANT, ports, data);
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
                 ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
@@ -48,23 +50,56 @@ class InstantBrokersTest {
     }
 
     @Test
-    void bareReplicasWriteAsMuchAsWasSentThreeTimes(@TempDir Path data) throws Exception {
-        List<Integer> ports = FreePorts.find(1);
-        InstantBrokers.start(ports, data);
-        Map<String, Object> config = Map.of("bootstrap.servers", "127.0.0.1:" + ports.get(0));
-        try (Admin admin = Admin.create(config);
-                KafkaProducer<String, String> producer =
-                        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-            admin.createTopics(List.of(new NewTopic("t", 1, (short) 3))).all().get(30, TimeUnit.SECONDS);
+    void bareReplicasWriteAsMuchAsWasSentThreeTimes() throws Exception {
+        int port = start(SystemUnderTest.BARE);
+        try (KafkaProducer<String, String> producer = producer(port)) {
             for (int i = 0; i < 21; i++) {
-                producer.send(new ProducerRecord<>("t", "x".repeat(BareReplicas.PIECE_BYTES / 2)));
+                producer.send(new ProducerRecord<>("t", "x".repeat(BareLog.PIECE_BYTES / 2)));
             }
         }
-        File[] files = data.resolve("broker-" + ports.get(0)).toFile().listFiles();
-        long wanted = 10L * BareReplicas.PIECE_BYTES;
-        for (int i = 0; i < 6_000 && Arrays.stream(files).anyMatch(file -> file.length() < wanted); i++) {
+        for (String replica : List.of("leader", "follower-1", "follower-2")) {
+            assertGrowsTo(file(port, replica), 10L * BareLog.PIECE_BYTES);
+        }
+    }
+
+    @Test
+    void durableReplicasAnswerWhatTwoOfThemHaveAndTheThirdFollows() throws Exception {
+        int port = start(SystemUnderTest.BARE_DURABLE);
+        int bytes = BareLog.PIECE_BYTES / 10;
+        try (KafkaProducer<String, String> producer = producer(port)) {
+            for (long sent = 1; sent <= 25; sent++) {
+                producer.send(new ProducerRecord<>("t", "x".repeat(bytes))).get(30, TimeUnit.SECONDS);
+
+                assertThat(file(port, "leader").length()).isGreaterThan(sent * bytes);
+                assertThat(file(port, "follower-1").length()).isGreaterThan(sent * bytes);
+            }
+        }
+        assertGrowsTo(file(port, "follower-2"), 2L * BareLog.PIECE_BYTES);
+    }
+
+    /** Starts one broker with a topic "t", and returns its port. */
+    private int start(SystemUnderTest standIn) throws Exception {
+        int port = FreePorts.find(1).get(0);
+        InstantBrokers.start(standIn, List.of(port), data);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port))) {
+            admin.createTopics(List.of(new NewTopic("t", 1, (short) 3))).all().get(30, TimeUnit.SECONDS);
+        }
+        return port;
+    }
+
+    private static KafkaProducer<String, String> producer(int port) {
+        return new KafkaProducer<>(
+                Map.of("bootstrap.servers", "127.0.0.1:" + port), new StringSerializer(), new StringSerializer());
+    }
+
+    private File file(int port, String replica) {
+        return data.resolve("broker-" + port).resolve(replica).toFile();
+    }
+
+    private static void assertGrowsTo(File file, long length) throws InterruptedException {
+        for (int i = 0; i < 6_000 && file.length() < length; i++) {
             Thread.sleep(10);
         }
-        assertThat(files).extracting(File::length).containsExactly(wanted, wanted, wanted);
+        assertThat(file).hasSize(length);
     }
 }
