@@ -5,7 +5,7 @@ import io.flotilla.broker.metrics.Gauge;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.partition.Replica;
 import io.flotilla.broker.partition.Replicas;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import java.util.function.Predicate;
 
 /** What a broker's state looks like from outside: counted when somebody asks, from what any thread may read. */

@@ -6,7 +6,7 @@ import io.flotilla.broker.partition.PartitionId;
 import io.flotilla.broker.partition.Replica;
 import io.flotilla.broker.partition.ReplicaMoves;
 import io.flotilla.broker.partition.Replicas;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;

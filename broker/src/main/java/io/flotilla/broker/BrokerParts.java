@@ -47,7 +47,7 @@ import io.flotilla.broker.partition.RoomyTransfer;
 import io.flotilla.broker.partition.Rules;
 import io.flotilla.broker.partition.Scrubber;
 import io.flotilla.broker.partition.Shards;
-import io.flotilla.log.LogId;
+import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

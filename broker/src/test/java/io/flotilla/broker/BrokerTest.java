@@ -3,7 +3,7 @@ package io.flotilla.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.log.fs.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
 import io.flotilla.wire.record.TimestampType;

@@ -1,14 +1,14 @@
 package io.flotilla.log;
 
+import io.flotilla.log.read.LogReader;
 import io.flotilla.log.segment.FileRange;
-import io.flotilla.log.segment.LogReader;
 import io.flotilla.log.segment.Segment;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Has what a leader appends stay in the page cache for longer than what followers append, for consumers that come late read from the
  * leader. Where memory is short, Linux first drops the pages that were not read twice (its inactive list). Followers are sent their
- * entries from the {@link io.flotilla.log.segment.Tail}, so nobody has read a leader's pages, and they would have to share the cache with
+ * entries from the {@link io.flotilla.log.read.Tail}, so nobody has read a leader's pages, and they would have to share the cache with
  * twice as many that nobody will read. So they are read twice here, which copies nothing.
  *
  * <p>It is a hint: what is left out, cut off or deleted meanwhile does no harm. Touched by the log's loop only.

@@ -1,6 +1,6 @@
 package io.flotilla.log;
 
-import io.flotilla.log.segment.FileRanges;
+import io.flotilla.log.read.FileRanges;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;

@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.model.Configuration;
 import java.util.List;
 
 /** How far the disk has come with one log, as the log's loop has heard. Not thread-safe. */

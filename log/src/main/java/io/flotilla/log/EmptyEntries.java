@@ -1,6 +1,7 @@
 package io.flotilla.log;
 
 import io.flotilla.log.index.TermStart;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.EmptyBatch;

@@ -1,11 +1,12 @@
 package io.flotilla.log;
 
+import io.flotilla.log.compact.CompactionPlan;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.maintain.CompactionPlan;
+import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.segment.CompactedSegment;
 import io.flotilla.log.segment.LogState;
-import io.flotilla.log.segment.LogWriter;
 import io.flotilla.log.segment.Segment;
+import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import java.util.concurrent.Executor;
 
 /**
  * The part of compaction that is the log's: what there is to compact, and the swapping in of compacted segments. The files are
- * written elsewhere ({@link io.flotilla.log.maintain.Compactor}). A swap takes its turn among what the {@link LogWriter} does, so that
+ * written elsewhere ({@link io.flotilla.log.compact.Compactor}). A swap takes its turn among what the {@link LogWriter} does, so that
  * no segment goes away under it. Touched by the log's loop only; one compaction at a time.
  */
 public final class LogCompaction {

@@ -1,13 +1,16 @@
 package io.flotilla.log;
 
 import io.flotilla.log.index.TermStart;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.LogState;
-import io.flotilla.log.segment.LogWriter;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.SegmentCheck;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.SegmentPatch;
+import io.flotilla.log.write.LogWriter;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.List;

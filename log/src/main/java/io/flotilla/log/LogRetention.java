@@ -1,14 +1,14 @@
 package io.flotilla.log;
 
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.segment.LogState;
-import io.flotilla.log.segment.LogWriter;
 import io.flotilla.log.segment.Segment;
-import io.flotilla.log.state.ProducerState;
+import io.flotilla.log.write.LogWriter;
 import java.util.List;
 
 /**
  * The part of retention that is the log's: letting go of whole segments below the log start offset, and of producers that were silent too
- * long. What is to go is said elsewhere ({@link io.flotilla.log.maintain.Retention}). A snapshot tells the next start of it. Touched by
+ * long. What is to go is said elsewhere ({@link io.flotilla.log.compact.Retention}). A snapshot tells the next start of it. Touched by
  * the log's loop only.
  */
 public final class LogRetention {

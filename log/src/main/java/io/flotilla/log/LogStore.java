@@ -3,8 +3,9 @@ package io.flotilla.log;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
+import io.flotilla.log.model.GroupId;
 import io.flotilla.log.segment.LogFiles;
-import io.flotilla.log.segment.LogWriter;
+import io.flotilla.log.write.LogWriter;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +22,7 @@ import java.util.function.LongSupplier;
  * @param removals removes what a snapshot has replaced
  * @param onClosed told when a log is closed
  */
-record LogStore(
+public record LogStore(
         FileSystem fileSystem,
         PatchedFiles patched,
         LogFiles files,

@@ -2,9 +2,14 @@ package io.flotilla.log;
 
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
+import io.flotilla.log.model.Configuration;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.RecordPosition;
+import io.flotilla.log.model.SegmentInfo;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
-import io.flotilla.log.state.ProducerState;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,7 +200,7 @@ public abstract class LogView {
     /**
      * Finds the first record below an offset that has a timestamp or a later one.
      *
-     * @return fails with {@link DamagedLogException} if a file does not hold what was written, with
+     * @return fails with {@link io.flotilla.log.model.DamagedLogException} if a file does not hold what was written, with
      *     another exception if it cannot be read for the time being; is cancelled when the log is closed
      */
     public CompletableFuture<RecordPosition> findByTimestamp(long timestamp, long limitOffset) {
@@ -205,7 +210,7 @@ public abstract class LogView {
     /**
      * Finds the first record of those below an offset that have the largest timestamp.
      *
-     * @return fails with {@link DamagedLogException} if a file does not hold what was written, with
+     * @return fails with {@link io.flotilla.log.model.DamagedLogException} if a file does not hold what was written, with
      *     another exception if it cannot be read for the time being; is cancelled when the log is closed
      */
     public CompletableFuture<RecordPosition> findMaxTimestamp(long limitOffset) {

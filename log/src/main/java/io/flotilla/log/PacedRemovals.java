@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * thousand partitions at once stalls those who wait for a sync. What is left when the process ends goes at the next start.
  * Thread-safe.
  */
-final class PacedRemovals {
+public final class PacedRemovals {
     private static final Logger LOG = LoggerFactory.getLogger(PacedRemovals.class);
 
     /** Most files, and bytes but for one file, removed between two calls of {@link #tick}. */
@@ -40,19 +40,19 @@ final class PacedRemovals {
 
     private Path current;
 
-    PacedRemovals(FileSystem files, Executor blocking) {
+    public PacedRemovals(FileSystem files, Executor blocking) {
         this.files = files;
         this.blocking = blocking;
     }
 
     /** Has a directory removed, which nobody opens any more. Does not block. */
-    void add(Path directory) {
+    public void add(Path directory) {
         asked.add(directory);
         blocking.execute(() -> work(false));
     }
 
     /** Time has passed: more may be removed. To be called about every second; blocks. */
-    void tick() {
+    public void tick() {
         work(true);
     }
 

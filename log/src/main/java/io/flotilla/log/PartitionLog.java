@@ -1,11 +1,17 @@
 package io.flotilla.log;
 
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogFailedException;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.LogListener;
+import io.flotilla.log.model.LogSnapshot;
+import io.flotilla.log.read.Tail;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
-import io.flotilla.log.segment.LogWriter;
 import io.flotilla.log.segment.Segment;
-import io.flotilla.log.segment.Tail;
-import io.flotilla.log.state.Snapshot;
+import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.write.LogWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +48,7 @@ public final class PartitionLog extends LogView {
     private LogFailure failure;
     private CompletableFuture<Void> closed;
 
-    PartitionLog(LogId id, LogStore store, LogConfig config, LogState state, Set<LogFlag> flags) {
+    public PartitionLog(LogId id, LogStore store, LogConfig config, LogState state, Set<LogFlag> flags) {
         super(id, state);
         this.flags = flags;
         this.store = store;
@@ -111,7 +117,7 @@ public final class PartitionLog extends LogView {
         unset(LogFlag.INCOMPLETE);
     }
 
-    /** Whether others had a say in the group when this log was opened ({@link LogDirectory#setShared}). */
+    /** Whether others had a say in the group when this log was opened ({@link io.flotilla.log.dir.LogDirectory#setShared}). */
     public boolean isShared() {
         return flags.contains(LogFlag.SHARED);
     }
@@ -209,7 +215,7 @@ public final class PartitionLog extends LogView {
      * Replaces the whole log by a leader's snapshot, after which {@code lastIndex()} is the snapshot's.
      * {@link LogListener#durable} reports when that is on disk; until then a crash brings back the old log.
      *
-     * @throws io.flotilla.log.state.InvalidSnapshotException if the bytes are not a snapshot; nothing has changed then
+     * @throws io.flotilla.log.snapshot.InvalidSnapshotException if the bytes are not a snapshot; nothing has changed then
      */
     public void installSnapshot(byte[] bytes) {
         requireUsable();
@@ -375,7 +381,7 @@ public final class PartitionLog extends LogView {
     }
 
     /** The directory failed; any thread. */
-    void fence(LogFailure cause) {
+    public void fence(LogFailure cause) {
         LogWriter started = writer;
         if (started != null) {
             started.abandon(cause);
@@ -383,7 +389,7 @@ public final class PartitionLog extends LogView {
     }
 
     /** Gives back memory without any further work. */
-    void abandon() {
+    public void abandon() {
         if (writer != null) {
             writer.drop();
         }

@@ -1,9 +1,9 @@
 package io.flotilla.log;
 
 import io.flotilla.log.segment.LogState;
-import io.flotilla.log.segment.LogSteps;
-import io.flotilla.log.segment.LogWriter;
 import io.flotilla.log.segment.Segment;
+import io.flotilla.log.write.LogSteps;
+import io.flotilla.log.write.LogWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,5 +1,5 @@
 /**
- * The durable log of a partition. A {@link io.flotilla.log.LogDirectory} is one disk directory with everything in it; a
+ * The durable log of a partition. A {@link io.flotilla.log.dir.LogDirectory} is one disk directory with everything in it; a
  * {@link io.flotilla.log.PartitionLog} is one partition's Raft log, whose entries are the users' record batches as they
  * came. Both are assembled here from the pieces in the sub-packages; file formats and file work live in those.
  *

@@ -2,9 +2,12 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.inspect.Dump;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.Remains;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.state.ProducerState.Check;
+import io.flotilla.log.producer.ProducerState.Check;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

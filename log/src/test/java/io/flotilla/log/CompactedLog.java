@@ -2,8 +2,10 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.maintain.CompactionPlan;
-import io.flotilla.log.maintain.Compactor;
+import io.flotilla.log.compact.CompactionPlan;
+import io.flotilla.log.compact.Compactor;
+import io.flotilla.log.model.CompactionSettings;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;

@@ -2,9 +2,12 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.maintain.Compactor;
-import io.flotilla.log.maintain.Retention;
-import io.flotilla.log.state.MetaProperties;
+import io.flotilla.log.compact.Compactor;
+import io.flotilla.log.compact.Retention;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.ReadResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,9 +2,16 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.compact.CompactionPlan;
+import io.flotilla.log.compact.Compactor;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.JdkFileSystem;
-import io.flotilla.log.maintain.CompactionPlan;
-import io.flotilla.log.maintain.Compactor;
+import io.flotilla.log.model.CompactionSettings;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogListener;
+import io.flotilla.log.model.Losses;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;

@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;

@@ -3,10 +3,14 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.Losses;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.state.HardState;
-import io.flotilla.log.state.MetaProperties;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

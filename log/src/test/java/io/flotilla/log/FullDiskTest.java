@@ -3,9 +3,12 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.fs.NoSpaceException;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.Losses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,7 +2,8 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.state.ProducerState;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;

@@ -2,10 +2,12 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.fs.CountingFiles;
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.maintain.Compactor;
-import io.flotilla.log.state.ProducerState;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.KeptRecords;
 import io.flotilla.wire.record.RecordBatch;

@@ -2,11 +2,20 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.fs.MemoryFileSystem.Faults;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
-import io.flotilla.log.state.MetaProperties;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.LogListener;
+import io.flotilla.log.model.Losses;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.RecoveryReport;
 import io.flotilla.wire.record.Compression;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;

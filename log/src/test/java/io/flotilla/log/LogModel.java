@@ -1,7 +1,8 @@
 package io.flotilla.log;
 
 import io.flotilla.log.index.TermStart;
-import io.flotilla.log.state.ProducerState;
+import io.flotilla.log.model.RecordPosition;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;

@@ -2,7 +2,7 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.fs.MemoryFileSystem.Faults;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import io.flotilla.log.fs.CountingFiles;
+import io.flotilla.log.model.Configuration;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;

@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.model.LogFailedException;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -2,8 +2,12 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.fs.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;

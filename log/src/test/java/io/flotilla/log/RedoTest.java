@@ -2,10 +2,17 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.LogListener;
+import io.flotilla.log.model.Losses;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;

@@ -2,10 +2,17 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.MemoryFileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.RecordPosition;
+import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.EmptyBatch;
 import io.netty.buffer.ByteBuf;

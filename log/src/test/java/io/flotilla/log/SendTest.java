@@ -7,6 +7,8 @@ import io.flotilla.log.fs.CountingFiles;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;

@@ -2,7 +2,8 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.model.LogConfig;
 import io.flotilla.wire.record.Compression;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;

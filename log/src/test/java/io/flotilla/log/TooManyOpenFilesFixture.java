@@ -3,7 +3,8 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.MemoryFileSystem.Faults;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.model.ReadResult;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

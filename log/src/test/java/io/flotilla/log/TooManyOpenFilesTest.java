@@ -2,11 +2,16 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.CountingFiles;
-import io.flotilla.log.fs.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.TooManyOpenFilesException;
-import io.flotilla.log.state.LastStop;
-import io.flotilla.log.state.MetaProperties;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.meta.LastStop;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.Losses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,11 +2,14 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.MemoryFileSystem.Faults;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
-import io.flotilla.log.state.HardState;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.model.LogConfig;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;

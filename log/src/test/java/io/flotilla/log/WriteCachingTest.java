@@ -2,8 +2,15 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
-import io.flotilla.log.segment.LogWriter;
+import io.flotilla.log.dir.OpenResult;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.model.Configuration;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.LogListener;
+import io.flotilla.log.model.Losses;
+import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.util.List;

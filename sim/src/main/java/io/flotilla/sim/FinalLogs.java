@@ -6,7 +6,7 @@ import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.ReadResult;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;

@@ -2,12 +2,12 @@ package io.flotilla.sim;
 
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
 import io.flotilla.log.fs.TooManyOpenFilesException;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.state.HardStateJournal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.flotilla.bench.micro;
 
-import io.flotilla.log.ReadResult;
-import io.flotilla.log.fs.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.FetchResponse;
 import io.netty.buffer.ByteBuf;

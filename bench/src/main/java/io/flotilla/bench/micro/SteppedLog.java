@@ -1,15 +1,15 @@
 package io.flotilla.bench.micro;
 
-import io.flotilla.log.LogConfig;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogFailure;
-import io.flotilla.log.LogId;
-import io.flotilla.log.LogListener;
-import io.flotilla.log.Losses;
-import io.flotilla.log.OpenResult;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.state.MetaProperties;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.LogListener;
+import io.flotilla.log.model.Losses;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;

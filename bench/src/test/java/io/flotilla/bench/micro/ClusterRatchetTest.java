@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.log.fs.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,7 +2,7 @@ package io.flotilla.bench.micro;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.fs.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;

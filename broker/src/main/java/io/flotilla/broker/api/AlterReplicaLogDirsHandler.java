@@ -5,7 +5,7 @@ import io.flotilla.broker.cluster.TopicInfo;
 import io.flotilla.broker.partition.LogDirectories;
 import io.flotilla.broker.partition.PartitionId;
 import io.flotilla.broker.partition.ReplicaMoves;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;

@@ -3,7 +3,7 @@ package io.flotilla.broker.api;
 import io.flotilla.broker.cluster.MetadataImage;
 import io.flotilla.broker.cluster.TopicInfo;
 import io.flotilla.broker.partition.Replica;
-import io.flotilla.log.state.ProducerState;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeProducersRequest;

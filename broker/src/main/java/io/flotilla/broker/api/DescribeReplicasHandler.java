@@ -10,7 +10,7 @@ import io.flotilla.broker.partition.Replica;
 import io.flotilla.broker.partition.Replicas;
 import io.flotilla.broker.partition.Shards;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.Remains;
+import io.flotilla.log.model.Remains;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.RaftStatus;
 import io.flotilla.raft.quorum.NodeSet;

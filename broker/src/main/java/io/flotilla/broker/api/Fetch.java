@@ -3,7 +3,7 @@ package io.flotilla.broker.api;
 import io.flotilla.broker.cluster.MetadataImage;
 import io.flotilla.broker.cluster.TopicInfo;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.ReadResult;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.Message;

@@ -4,7 +4,7 @@ import io.flotilla.broker.partition.PartitionId;
 import io.flotilla.broker.partition.Replica;
 import io.flotilla.broker.partition.Replicas;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.ReadResult;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ReadCommittedRequest;

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.GroupProperties;
 import io.flotilla.broker.machine.MachineRecord;
 import io.flotilla.broker.machine.Outcome;
-import io.flotilla.log.LogId;
+import io.flotilla.log.model.LogId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.machine.Outcome;
 import io.flotilla.broker.machine.StateMachine;
-import io.flotilla.log.LogId;
+import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;
 import io.flotilla.wire.message.AlterConfigsRequest;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.cluster;
 
 import io.flotilla.broker.machine.MachineRecord;
-import io.flotilla.log.LogId;
+import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import java.util.ArrayList;

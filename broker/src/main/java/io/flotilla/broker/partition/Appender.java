@@ -2,7 +2,7 @@ package io.flotilla.broker.partition;
 
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.state.ProducerState;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.message.EntryKind;

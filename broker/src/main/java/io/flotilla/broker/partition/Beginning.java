@@ -2,8 +2,8 @@ package io.flotilla.broker.partition;
 
 import io.flotilla.broker.cluster.Assignment;
 import io.flotilla.broker.cluster.MetadataImage;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogId;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.model.LogId;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;

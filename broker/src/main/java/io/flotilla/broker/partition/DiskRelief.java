@@ -3,7 +3,7 @@ package io.flotilla.broker.partition;
 import io.flotilla.broker.cluster.MetadataCache;
 import io.flotilla.broker.cluster.TopicInfo;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.quorum.Quorum;
 import io.flotilla.wire.message.DescribeLogDirsRequest;

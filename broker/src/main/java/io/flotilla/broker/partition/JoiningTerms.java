@@ -1,6 +1,6 @@
 package io.flotilla.broker.partition;
 
-import io.flotilla.log.Losses;
+import io.flotilla.log.model.Losses;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;
@@ -12,7 +12,7 @@ import java.util.Collection;
  * @param members what it takes for its group if it has no data
  * @param alone whether no other broker has a replica, or is to have one: then nobody can give this one what it has lost, and nobody counts
  *     on it. Metadata says so; a log that has lost its end may know nothing of the others. Of the metadata itself the broker's properties say
- *     so, which may be older than the group: there the log's own note counts too ({@link io.flotilla.log.LogDirectory#setShared}).
+ *     so, which may be older than the group: there the log's own note counts too ({@link io.flotilla.log.dir.LogDirectory#setShared}).
  * @param acceptsLosses whether somebody has said that it is to go on without what is damaged, whoever else may have it
  * @param options how the group is to run
  */

@@ -1,14 +1,14 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.Environment;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogDirectoryException;
-import io.flotilla.log.LogId;
 import io.flotilla.log.LogRules;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
-import io.flotilla.log.state.HardState;
-import io.flotilla.log.state.MetaProperties;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.LogDirectoryException;
+import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogId;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.model.LogId;
 import io.flotilla.raft.quorum.NodeSet;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

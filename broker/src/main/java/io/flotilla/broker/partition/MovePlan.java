@@ -1,9 +1,9 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.ShortageException;
-import io.flotilla.log.state.PlannedMove;
+import io.flotilla.log.meta.PlannedMove;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;

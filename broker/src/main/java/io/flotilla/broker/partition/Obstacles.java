@@ -1,6 +1,6 @@
 package io.flotilla.broker.partition;
 
-import io.flotilla.log.Remains;
+import io.flotilla.log.model.Remains;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

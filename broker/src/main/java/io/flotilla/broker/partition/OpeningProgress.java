@@ -1,6 +1,6 @@
 package io.flotilla.broker.partition;
 
-import io.flotilla.log.RecoveryReport;
+import io.flotilla.log.model.RecoveryReport;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,7 +1,7 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.ReadResult;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RangeChecksumResponse;

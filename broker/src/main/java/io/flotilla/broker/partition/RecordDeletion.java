@@ -2,7 +2,7 @@ package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.maintain.Retention;
+import io.flotilla.log.compact.Retention;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -1,12 +1,12 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.DamagedSpot;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogId;
-import io.flotilla.log.OpenResult;
-import io.flotilla.log.RepairResult;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.RepairResult;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,13 +1,13 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.config.TopicConfig;
-import io.flotilla.log.Damage;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogFailedException;
-import io.flotilla.log.LogFailure;
-import io.flotilla.log.LogListener;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.ReadResult;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.LogFailedException;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogListener;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

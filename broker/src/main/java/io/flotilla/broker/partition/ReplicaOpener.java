@@ -4,14 +4,14 @@ import static io.flotilla.raft.core.HardState.FORGOTTEN;
 
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Environment;
-import io.flotilla.log.LogConfig;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogId;
-import io.flotilla.log.Losses;
-import io.flotilla.log.OpenResult;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.Remains;
-import io.flotilla.log.state.HardState;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.Losses;
+import io.flotilla.log.model.Remains;
 import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
 import io.flotilla.raft.core.RaftCore;
@@ -263,7 +263,7 @@ public final class ReplicaOpener {
     }
 
     private boolean isOnlyVoter(PartitionLog log) {
-        List<io.flotilla.log.Configuration> configurations = log.configurations();
+        List<io.flotilla.log.model.Configuration> configurations = log.configurations();
         byte[] newest = configurations.get(configurations.size() - 1).bytes();
         Configuration members = ConfigurationCodec.read(Unpooled.wrappedBuffer(newest));
         return members.allVoters().size() == 1 && members.isVoter(nodeId);

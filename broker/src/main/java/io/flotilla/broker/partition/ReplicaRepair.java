@@ -1,10 +1,10 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.log.Damage;
-import io.flotilla.log.DamagedSpot;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.RepairResult;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.RepairResult;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;

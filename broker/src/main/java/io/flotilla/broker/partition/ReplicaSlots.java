@@ -2,8 +2,8 @@ package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Scheduler;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogId;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.model.LogId;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,12 +2,12 @@ package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.Damage;
-import io.flotilla.log.LogSnapshot;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.ReadResult;
-import io.flotilla.log.state.HardStateJournal;
-import io.flotilla.log.state.InvalidSnapshotException;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.LogSnapshot;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.snapshot.InvalidSnapshotException;
 import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.host.GroupStorage;
 import io.flotilla.raft.message.ConfigurationCodec;
@@ -88,7 +88,7 @@ final class ReplicaStorage implements GroupStorage {
 
     @Override
     public void persist(HardState state, Runnable persisted) {
-        journal.save(log.id().group(), new io.flotilla.log.state.HardState(state.term(), state.votedFor()), loop)
+        journal.save(log.id().group(), new io.flotilla.log.meta.HardState(state.term(), state.votedFor()), loop)
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
                         // From now on the journal says whether this replica remembers.

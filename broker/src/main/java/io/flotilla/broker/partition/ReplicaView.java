@@ -2,7 +2,7 @@ package io.flotilla.broker.partition;
 
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.BatchLimits;
 import io.netty.buffer.ByteBufAllocator;

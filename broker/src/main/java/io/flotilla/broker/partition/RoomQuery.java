@@ -1,7 +1,7 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.net.Peers;
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogId;
-import io.flotilla.log.LogMove;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;

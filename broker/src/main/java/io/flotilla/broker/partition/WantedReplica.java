@@ -1,7 +1,7 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.cluster.Assignment;
-import io.flotilla.log.Remains;
+import io.flotilla.log.model.Remains;
 import io.flotilla.raft.quorum.NodeSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

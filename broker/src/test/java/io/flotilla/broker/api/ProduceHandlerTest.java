@@ -8,7 +8,7 @@ import io.flotilla.broker.machine.TestLoop;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.partition.Batches;
 import io.flotilla.broker.partition.TestCluster;
-import io.flotilla.log.SegmentInfo;
+import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;

@@ -3,7 +3,7 @@ package io.flotilla.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.log.LogId;
+import io.flotilla.log.model.LogId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.record.Record;

@@ -3,10 +3,10 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.cluster.Assignment;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.LogId;
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.state.MetaProperties;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

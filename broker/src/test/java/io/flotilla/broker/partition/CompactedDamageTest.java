@@ -2,7 +2,7 @@ package io.flotilla.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.fs.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.flotilla.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.Damage;
-import io.flotilla.log.ReadResult;
-import io.flotilla.log.fs.MemoryFileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import io.flotilla.wire.record.EmptyBatch;
 import io.netty.buffer.ByteBuf;

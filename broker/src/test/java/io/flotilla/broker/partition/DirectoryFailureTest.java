@@ -3,10 +3,10 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.TooManyOpenFilesException;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

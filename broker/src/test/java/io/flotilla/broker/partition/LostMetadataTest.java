@@ -2,7 +2,7 @@ package io.flotilla.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.LogDirectory;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.raft.quorum.NodeSet;

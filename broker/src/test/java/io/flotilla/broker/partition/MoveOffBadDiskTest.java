@@ -2,8 +2,8 @@ package io.flotilla.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.ReadResult;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.model.ReadResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

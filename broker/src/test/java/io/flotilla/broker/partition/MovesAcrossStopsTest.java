@@ -3,11 +3,11 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.log.state.PlannedMove;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.meta.PlannedMove;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.state.HardStateJournal;
-import io.flotilla.log.state.PartitionMetadata;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.meta.PartitionMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.state.ProducerState;
+import io.flotilla.log.producer.ProducerState;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;

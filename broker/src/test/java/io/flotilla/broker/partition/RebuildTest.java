@@ -3,10 +3,10 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
-import io.flotilla.log.Damage;
-import io.flotilla.log.LogDirectory;
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.state.HardStateJournal;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.model.Damage;
 import io.flotilla.wire.record.EmptyBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -2,9 +2,9 @@ package io.flotilla.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.fs.MemoryFileSystem;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.log.state.HardStateJournal;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;

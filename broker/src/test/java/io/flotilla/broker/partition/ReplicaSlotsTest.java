@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.machine.OneLoop;
 import io.flotilla.broker.machine.TestLoop;
 import io.flotilla.broker.partition.ReplicaSlots.Slot;
-import io.flotilla.log.LogId;
+import io.flotilla.log.model.LogId;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

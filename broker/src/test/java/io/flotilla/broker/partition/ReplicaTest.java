@@ -3,7 +3,7 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
-import io.flotilla.log.fs.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.GroupListener;
 import io.flotilla.wire.frame.ErrorCode;

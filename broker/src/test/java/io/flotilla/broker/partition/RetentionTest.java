@@ -3,8 +3,8 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
 import io.flotilla.log.fs.NoSpaceException;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.Processors;
-import io.flotilla.log.fs.MemoryFileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.partition;
 
 import io.flotilla.broker.cluster.LeaderTable;
-import io.flotilla.log.ReadResult;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.core.Role;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.flotilla.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.NoLeaks;
-import io.flotilla.log.ReadResult;
-import io.flotilla.log.fs.MemoryFileSystem;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.log.state.HardStateJournal;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.Configuration;

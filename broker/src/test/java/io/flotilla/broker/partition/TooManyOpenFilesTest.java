@@ -2,9 +2,9 @@ package io.flotilla.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.Damage;
-import io.flotilla.log.ReadResult;
-import io.flotilla.log.fs.MemoryFileSystem.Faults;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import java.io.IOException;

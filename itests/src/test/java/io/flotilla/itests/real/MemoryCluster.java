@@ -3,7 +3,7 @@ package io.flotilla.itests.real;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.log.fs.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

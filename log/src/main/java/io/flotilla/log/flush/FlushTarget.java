@@ -1,6 +1,6 @@
 package io.flotilla.log.flush;
 
-import io.flotilla.log.LogFailure;
+import io.flotilla.log.model.LogFailure;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -1,8 +1,8 @@
 package io.flotilla.log.flush;
 
-import io.flotilla.log.LogFailure;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.redo.RedoJournal;
 import java.io.IOException;
 import java.nio.file.Path;

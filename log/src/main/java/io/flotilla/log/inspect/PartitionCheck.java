@@ -2,12 +2,12 @@ package io.flotilla.log.inspect;
 
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.log.segment.LogWriter;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.TermRule;
-import io.flotilla.log.state.InvalidSnapshotException;
-import io.flotilla.log.state.SegmentState;
-import io.flotilla.log.state.Snapshot;
+import io.flotilla.log.snapshot.InvalidSnapshotException;
+import io.flotilla.log.snapshot.SegmentState;
+import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RaftEntryBatch;
 import io.flotilla.wire.record.RecordBatch;

@@ -1,17 +1,17 @@
 package io.flotilla.log.inspect;
 
-import io.flotilla.log.GroupId;
-import io.flotilla.log.LogId;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.meta.JournalContent;
+import io.flotilla.log.meta.LastStop;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.log.model.GroupId;
+import io.flotilla.log.model.LogId;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.state.HardStateJournal;
-import io.flotilla.log.state.JournalContent;
-import io.flotilla.log.state.LastStop;
-import io.flotilla.log.state.MetaProperties;
-import io.flotilla.log.state.PartitionMetadata;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

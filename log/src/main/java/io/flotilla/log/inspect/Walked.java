@@ -2,8 +2,8 @@ package io.flotilla.log.inspect;
 
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.index.TermStarts;
-import io.flotilla.log.state.SegmentState;
-import io.flotilla.log.state.Snapshot;
+import io.flotilla.log.snapshot.SegmentState;
+import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.flotilla.log.redo;
 
-import io.flotilla.log.GroupId;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.model.GroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Two files take turns, a lap each. Before one is begun anew, all segments with bytes in it are synced: their logs are asked
  * for it, a few at a time, while the other file fills up. {@link RedoFrame} has the format,
- * {@link io.flotilla.log.maintain.RedoReplay} what a start does.
+ * {@link io.flotilla.log.recovery.RedoReplay} what a start does.
  *
  * <p>What is in the journal is written to a segment again after a stop. So before a log changes bytes that it has appended, or is closed,
  * {@link #bar} must say that its appends until then are not to be. Blocking; thread-safe.

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * Walks the batch headers of a segment file without reading the records. It checks that each batch lies within the range,
  * not its CRC. Blocking; not thread-safe.
  */
-final class BatchHeaders {
+public final class BatchHeaders {
     private static final int CHUNK_BYTES = 8 << 10;
 
     private final FileHandle file;
@@ -29,14 +29,14 @@ final class BatchHeaders {
     private String problem;
 
     /** Walks from a batch's position up to the end of the range. */
-    BatchHeaders(FileHandle file, long start, long end) {
+    public BatchHeaders(FileHandle file, long start, long end) {
         this.file = file;
         this.next = start;
         this.end = end;
     }
 
     /** Moves to the next header; false at the end of the range, or where there is no batch ({@link #problem}). */
-    boolean next() throws IOException {
+    public boolean next() throws IOException {
         position = next;
         if (position == end) {
             return false;
@@ -66,17 +66,17 @@ final class BatchHeaders {
     }
 
     /** The header found; only the header can be read. The same object every time. */
-    RecordBatch batch() {
+    public RecordBatch batch() {
         return batch;
     }
 
     /** Where the header found begins, or where the walk stopped. */
-    long position() {
+    public long position() {
         return position;
     }
 
     /** What ended the walk early, or null. */
-    String problem() {
+    public String problem() {
         return problem;
     }
 }

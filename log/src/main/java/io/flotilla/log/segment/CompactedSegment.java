@@ -1,6 +1,6 @@
 package io.flotilla.log.segment;
 
-import io.flotilla.log.state.SegmentState;
+import io.flotilla.log.snapshot.SegmentState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

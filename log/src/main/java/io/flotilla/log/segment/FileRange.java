@@ -15,7 +15,7 @@ public record FileRange(Path directory, long baseOffset, long start, long end, b
     /** No start is known. */
     public static final long UNKNOWN = -1;
 
-    Path file() {
+    public Path file() {
         return SegmentFiles.log(directory, baseOffset);
     }
 }

@@ -1,14 +1,14 @@
 package io.flotilla.log.segment;
 
-import io.flotilla.log.LogId;
 import io.flotilla.log.flush.DirectorySync;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.index.IndexFiles;
-import io.flotilla.log.state.Ids;
-import io.flotilla.log.state.PartitionMetadata;
+import io.flotilla.log.meta.Ids;
+import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -60,7 +60,7 @@ public final class LogFiles {
     }
 
     /** Opens a segment for writing. */
-    FileHandle openSegment(long baseOffset) throws IOException {
+    public FileHandle openSegment(long baseOffset) throws IOException {
         return files.open(SegmentFiles.log(directory, baseOffset), FileSystem.Access.WRITE);
     }
 
@@ -77,13 +77,13 @@ public final class LogFiles {
     }
 
     /** Creates a segment, empty, if it is not there; its name is durable. One file at a time is open for it. */
-    void createSegment(long baseOffset) throws IOException {
+    public void createSegment(long baseOffset) throws IOException {
         makeEmpty(SegmentFiles.log(directory, baseOffset));
         files.syncDirectory(directory);
     }
 
     /** Writes the index files of a segment, if there is room. Not synced: they can be made anew. */
-    void writeIndexes(long baseOffset, ByteBuffer offsets, ByteBuffer times) throws IOException {
+    public void writeIndexes(long baseOffset, ByteBuffer offsets, ByteBuffer times) throws IOException {
         try {
             replaceUnsynced(SegmentFiles.index(directory, baseOffset), offsets);
             replaceUnsynced(SegmentFiles.timeIndex(directory, baseOffset), times);
@@ -99,7 +99,7 @@ public final class LogFiles {
     }
 
     /** Deletes the index files of segments that are about to be dropped: that makes room for the snapshot that must come before. */
-    void deleteIndexes(List<Long> baseOffsets) throws IOException {
+    public void deleteIndexes(List<Long> baseOffsets) throws IOException {
         for (long baseOffset : baseOffsets) {
             deleteIndexes(baseOffset);
         }
@@ -131,7 +131,7 @@ public final class LogFiles {
      * Takes segments out of the log that a durable snapshot no longer lists. All at once: while this runs, other partitions
      * of the directory wait to be synced, and after a crash those that are still there are known to be left over.
      */
-    void dropSegments(List<Long> baseOffsets) throws IOException {
+    public void dropSegments(List<Long> baseOffsets) throws IOException {
         for (long baseOffset : baseOffsets) {
             markDeleted(baseOffset);
         }
@@ -147,7 +147,7 @@ public final class LogFiles {
     }
 
     /** Frees the space of dropped segments. May run beside everything else. */
-    void removeDeleted(List<Long> baseOffsets) throws IOException {
+    public void removeDeleted(List<Long> baseOffsets) throws IOException {
         for (long baseOffset : baseOffsets) {
             files.delete(deleted(baseOffset));
         }
@@ -159,7 +159,7 @@ public final class LogFiles {
      *
      * @return the segments of which {@link #removeDeleted} frees the space
      */
-    List<Long> swap(CompactedSegment compacted) throws IOException {
+    public List<Long> swap(CompactedSegment compacted) throws IOException {
         long baseOffset = compacted.state().baseOffset();
         Path log = SegmentFiles.log(directory, baseOffset);
         if (files.exists(compacted.file())) {

@@ -1,13 +1,13 @@
 package io.flotilla.log.segment;
 
-import io.flotilla.log.Configuration;
-import io.flotilla.log.LogConfig;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
-import io.flotilla.log.state.CompactionMarks;
-import io.flotilla.log.state.ProducerState;
-import io.flotilla.log.state.SegmentState;
-import io.flotilla.log.state.Snapshot;
+import io.flotilla.log.model.Configuration;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.snapshot.CompactionMarks;
+import io.flotilla.log.snapshot.SegmentState;
+import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.wire.record.RaftEntryBatch;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;

@@ -1,7 +1,7 @@
 package io.flotilla.log.segment;
 
 import io.flotilla.log.index.SegmentIndex;
-import io.flotilla.log.state.SegmentState;
+import io.flotilla.log.snapshot.SegmentState;
 
 /** A segment file as its log's loop knows it: what has been appended, written or not. Not thread-safe. */
 public final class Segment {

@@ -1,9 +1,9 @@
 package io.flotilla.log.segment;
 
-import io.flotilla.log.DamagedSpot;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.index.TermStart;
+import io.flotilla.log.model.DamagedSpot;
 import io.flotilla.wire.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

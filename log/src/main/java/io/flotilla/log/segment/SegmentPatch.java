@@ -1,11 +1,11 @@
 package io.flotilla.log.segment;
 
-import io.flotilla.log.DamagedSpot;
-import io.flotilla.log.RepairResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.TermStart;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.RepairResult;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;

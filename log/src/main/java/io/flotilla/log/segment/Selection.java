@@ -35,17 +35,17 @@ public final class Selection {
     }
 
     /** Index of the last record of a batch, or of a Raft entry, that begins at an index. */
-    static long lastIndexOf(RecordBatch batch, long index) {
+    public static long lastIndexOf(RecordBatch batch, long index) {
         return batch.isRaftEntry() ? index : index + batch.offsetCount() - 1;
     }
 
     /** Whether a batch that ends at an index lies before what is wanted. */
-    boolean isBefore(long last) {
+    public boolean isBefore(long last) {
         return last < fromIndex;
     }
 
     /** Whether nothing more is wanted, from the batch on that ends at an index. */
-    boolean endsBefore(RecordBatch batch, long last) {
+    public boolean endsBefore(RecordBatch batch, long last) {
         if (last > lastIndex) {
             return true;
         }
@@ -58,12 +58,12 @@ public final class Selection {
     }
 
     /** Whether a batch is to be taken, not stepped around. */
-    boolean isWanted(RecordBatch batch) {
+    public boolean isWanted(RecordBatch batch) {
         return withRaftEntries || !batch.isRaftEntry();
     }
 
     /** Passes a batch, taken or stepped around. */
-    void pass(RecordBatch batch, long first, long last) {
+    public void pass(RecordBatch batch, long first, long last) {
         if (isWanted(batch)) {
             firstIndex = bytes == 0 ? first : firstIndex;
             bytes += batch.sizeInBytes();
@@ -72,22 +72,22 @@ public final class Selection {
     }
 
     /** Whether there was a batch that no longer fitted. */
-    boolean isFull() {
+    public boolean isFull() {
         return full;
     }
 
     /** Bytes taken. */
-    int bytes() {
+    public int bytes() {
         return bytes;
     }
 
     /** Index of the first entry taken. */
-    long firstIndex() {
+    public long firstIndex() {
         return firstIndex;
     }
 
     /** Last index passed, taken or stepped around. */
-    long passedIndex() {
+    public long passedIndex() {
         return passedIndex;
     }
 }

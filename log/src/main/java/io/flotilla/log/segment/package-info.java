@@ -1,2 +1,2 @@
-/** Segment files: what is in memory about each, the writing of them, and reads from them: copied and checked, or sent from the file. */
+/** Segments and their files: names, batch headers, checks and repairs, and the state of the log that they form. */
 package io.flotilla.log.segment;

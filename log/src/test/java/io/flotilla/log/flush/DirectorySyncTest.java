@@ -3,9 +3,9 @@ package io.flotilla.log.flush;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.log.fs.MemoryFileSystem;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
 import io.flotilla.log.fs.TooManyOpenFilesException;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

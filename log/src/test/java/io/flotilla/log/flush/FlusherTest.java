@@ -2,12 +2,12 @@ package io.flotilla.log.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.GroupId;
-import io.flotilla.log.LogFailure;
 import io.flotilla.log.Tasks;
-import io.flotilla.log.fs.MemoryFileSystem;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.model.GroupId;
+import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.redo.RedoFrame;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.log.Seeds;
-import io.flotilla.log.fs.MemoryFileSystem.Operation;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

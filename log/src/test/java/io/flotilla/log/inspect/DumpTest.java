@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.Batches;
 import io.flotilla.log.LogFixture;
+import io.flotilla.log.meta.HardState;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.state.HardState;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.RecordHeader;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.log.Batches;
-import io.flotilla.log.LogConfig;
 import io.flotilla.log.LogFixture;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.state.PartitionMetadata;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,0 +1,327 @@
+package io.flotilla.log.dir;
+
+import io.flotilla.log.LogRules;
+import io.flotilla.log.LogStore;
+import io.flotilla.log.PacedRemovals;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.flush.Flusher;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.PatchedFiles;
+import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.inspect.LogEnd;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.meta.LastStop;
+import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.GroupId;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.Losses;
+import io.flotilla.log.model.RecoveryReport;
+import io.flotilla.log.model.Remains;
+import io.flotilla.log.model.RepairResult;
+import io.flotilla.log.recovery.Recovery;
+import io.flotilla.log.segment.LogFiles;
+import io.flotilla.log.segment.LogFlag;
+import io.flotilla.log.segment.LogState;
+import io.flotilla.log.segment.SegmentPatch;
+import io.flotilla.log.snapshot.Snapshot;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The logs of a directory that are open, and how they are opened. Thread-safe; opening blocks. */
+final class OpenLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
+
+    /** Reads from files at a time, of the threads that also write and sync. */
+    private static final int CONCURRENT_READS = 4;
+
+    /** A file that is written to find out whether that can be done. */
+    private static final String TRIAL = ".trial";
+
+    private final FileSystem files;
+    /** The same for what a bad sector may be in the way of. */
+    private final PatchedFiles patched;
+
+    private final Flusher flusher;
+    private final Executor blocking;
+    private final Executor reads;
+    private volatile long recheckMs;
+    private final ByteBufAllocator allocator;
+    private final LogRules rules;
+    private final PacedRemovals removals;
+    private final Map<String, PartitionLog> open = new ConcurrentSkipListMap<>();
+    private final AtomicLong cachedBytes = new AtomicLong();
+
+    OpenLogs(
+            FileSystem files,
+            Flusher flusher,
+            Executor blocking,
+            ByteBufAllocator allocator,
+            LogRules rules,
+            PacedRemovals removals) {
+        this.files = files;
+        this.patched = new PatchedFiles(files);
+        this.flusher = flusher;
+        this.blocking = blocking;
+        this.reads = new LimitedExecutor(blocking, CONCURRENT_READS);
+        this.allocator = allocator;
+        this.rules = rules;
+        this.removals = removals;
+    }
+
+    /** How long what was checked may be read without being checked again, in milliseconds. */
+    void setRecheckMs(long ms) {
+        recheckMs = ms;
+    }
+
+    /**
+     * What it takes to open a log.
+     *
+     * @param losses what is done about entries that are lost
+     * @param isCheckedInFull whether all of the log is checked, not only what came after its newest snapshot
+     */
+    record Request(
+            LogFiles files,
+            LogId id,
+            byte[] initialConfiguration,
+            LogConfig config,
+            Losses losses,
+            boolean isCheckedInFull) {}
+
+    /**
+     * Opens a log that must not be open, creating it when absent. What cannot be read of it concerns the log alone, as long as the disk
+     * takes what is written.
+     */
+    OpenResult open(Request request, HardStateJournal journal, LastStop lastStop, long nowMs) throws IOException {
+        OpenResult result;
+        try {
+            result = find(request, journal, lastStop, nowMs);
+        } catch (ShortageException e) {
+            throw e;
+        } catch (IOException e) {
+            tryDisk(request.files().directory());
+            throw e;
+        }
+        if (result instanceof OpenResult.Damaged) {
+            tryDisk(request.files().directory());
+        }
+        return result;
+    }
+
+    /** Fences the directory if nothing can be written beside a log: then its disk is broken, not the log. */
+    void tryDisk(Path log) throws IOException {
+        Path trial = log.resolveSibling(TRIAL);
+        try {
+            SmallFiles.write(files, trial, ByteBuffer.allocate(1));
+            files.delete(trial);
+        } catch (ShortageException e) {
+            LOG.debug("{} cannot be written now", trial, e);
+        } catch (IOException e) {
+            throw fenced(trial + " cannot be written", e);
+        }
+    }
+
+    /**
+     * Repairs a log that is not open.
+     *
+     * @param batches stay the caller's
+     */
+    RepairResult repair(LogFiles log, DamagedSpot spot, ByteBuf batches) throws IOException {
+        try {
+            return new SegmentPatch(patched, log.directory(), spot, List.of()).apply(batches);
+        } catch (ShortageException e) {
+            throw e;
+        } catch (IOException e) {
+            throw fenced(log.directory() + " cannot be repaired", e);
+        }
+    }
+
+    private OpenResult find(Request request, HardStateJournal journal, LastStop lastStop, long nowMs)
+            throws IOException {
+        LogId id = request.id();
+        Path directory = request.files().directory();
+        long commitMark = journal.committed(id.group());
+        if (!files.exists(directory)) {
+            boolean lost = commitMark > 0 || isKnown(id, journal);
+            if (commitMark > 0 && request.losses() == Losses.REFUSED) {
+                String reason = "is missing, but index " + commitMark + " was durable and committed";
+                return new OpenResult.Damaged(new Damage(directory, 0, reason), null, Remains.withoutBeginning(0));
+            }
+            if (lost) {
+                LOG.error("Log {} is missing, and made anew", id.directoryName());
+                journal.forgetCommitted(id.group());
+            }
+            return create(request, journal, lost && request.losses() != Losses.REFUSED);
+        }
+        LogId owner = PartitionMetadata.find(files, directory);
+        if (owner == null && (request.losses() == Losses.ACCEPTED || isKnown(id, journal))) {
+            restoreOwner(request);
+        } else if (!id.equals(owner)) {
+            return foreign(request, owner);
+        }
+        if (lastStop.mayHaveLostSectors() && request.files().flags().contains(LogFlag.WRITE_CACHING)) {
+            request.files().set(LogFlag.INCOMPLETE, true);
+        }
+        long insistOn = request.losses() == Losses.ACCEPTED ? 0 : commitMark;
+        return recover(
+                request,
+                new Recovery(patched, request.files(), request.config(), insistOn, nowMs, lastStop, request.losses()),
+                journal);
+    }
+
+    private static boolean isKnown(LogId id, HardStateJournal journal) {
+        return !journal.load(id.group()).equals(HardState.NONE);
+    }
+
+    /** Has a directory say again whose log it holds. As long as it did not, the log was left out of what is done for all after a crash. */
+    private void restoreOwner(Request request) throws IOException {
+        Path directory = request.files().directory();
+        LOG.error("{} in {} is missing or damaged, and written anew", PartitionMetadata.FILE, directory);
+        request.files().setForgetful();
+        PartitionMetadata.restore(files, directory, request.id());
+    }
+
+    /** @param owner whose log it is, or null where nothing tells */
+    private OpenResult foreign(Request request, LogId owner) throws IOException {
+        Path directory = request.files().directory();
+        Path file = directory.resolve(PartitionMetadata.FILE);
+        if (owner != null) {
+            String reason = "belongs to " + owner + ", not to " + request.id();
+            return new OpenResult.Damaged(new Damage(file, 0, reason), null, null);
+        }
+        String reason = "is missing or damaged, and only the directory's name tells whose log this is";
+        List<Long> segments = request.files().segments();
+        long end = LogEnd.offset(files, directory);
+        Remains all = new Remains(segments.isEmpty() ? 0 : segments.get(0), end, end);
+        return new OpenResult.Damaged(new Damage(file, 0, reason), null, all);
+    }
+
+    /** Makes a log; there is nothing to recover. */
+    private OpenResult create(Request request, HardStateJournal journal, boolean forgetful) throws IOException {
+        Snapshot empty = LogState.emptySnapshot(request.initialConfiguration());
+        Set<LogFlag> flags = EnumSet.noneOf(LogFlag.class);
+        if (forgetful) {
+            flags.add(LogFlag.FORGETFUL);
+        }
+        if (request.config().writeCaching()) {
+            flags.add(LogFlag.WRITE_CACHING);
+        }
+        try {
+            journal.settleForgotten(request.id().group());
+            request.files().create(0, empty.encode(), 0, flags);
+        } catch (ShortageException e) {
+            throw e;
+        } catch (IOException e) {
+            throw fenced(request.id().directoryName() + " cannot be created", e);
+        }
+        return opened(request, new LogState(empty), new RecoveryReport(true, 0, 0, ""));
+    }
+
+    /** Fences the directory: what is durable of a log is unknown, as after any failed sync. Returns the cause. */
+    private IOException fenced(String what, IOException cause) {
+        flusher.fence(new LogFailure(LogFailure.Kind.IO, what + ": " + cause, cause));
+        return cause;
+    }
+
+    private OpenResult recover(Request request, Recovery recovery, HardStateJournal journal) throws IOException {
+        String name = request.id().directoryName();
+        Recovery.Outcome outcome = recovery.run(request.initialConfiguration(), request.isCheckedInFull());
+        if (outcome instanceof Recovery.Outcome.Damaged damaged) {
+            LOG.error("Log {} is damaged: {}", name, damaged.damage());
+            return new OpenResult.Damaged(damaged.damage(), damaged.spot(), damaged.remains());
+        }
+        if (outcome instanceof Recovery.Outcome.Failed failed) {
+            throw fenced(name + " cannot be recovered", failed.cause());
+        }
+        Recovery.Outcome.Recovered recovered = (Recovery.Outcome.Recovered) outcome;
+        if (!recovered.notes().isEmpty()) {
+            LOG.warn("Log {} recovered: {}", name, recovered.notes());
+        }
+        if (request.losses() == Losses.ACCEPTED) {
+            journal.forgetCommitted(request.id().group());
+            journal.settleForgotten(request.id().group());
+        }
+        return opened(
+                request,
+                recovered.state(),
+                new RecoveryReport(false, recovered.scannedBytes(), recovered.cutBytes(), recovered.notes()));
+    }
+
+    private OpenResult opened(Request request, LogState state, RecoveryReport report) throws IOException {
+        LogStore store = new LogStore(
+                files,
+                patched,
+                request.files(),
+                flusher,
+                blocking,
+                reads,
+                () -> recheckMs,
+                allocator,
+                cachedBytes,
+                rules,
+                removals,
+                this::forget);
+        PartitionLog log = new PartitionLog(
+                request.id(), store, request.config(), state, request.files().flags());
+        if (open.putIfAbsent(request.id().directoryName(), log) != null) {
+            throw new IllegalStateException("Log " + request.id().directoryName() + " is open");
+        }
+        return new OpenResult.Opened(log, report);
+    }
+
+    private void forget(PartitionLog log) {
+        open.remove(log.id().directoryName(), log);
+    }
+
+    private boolean isOpen(PartitionLog log) {
+        return open.get(log.id().directoryName()) == log;
+    }
+
+    void requireClosed(LogId id) {
+        if (open.containsKey(id.directoryName())) {
+            throw new IllegalStateException("Log " + id.directoryName() + " is open");
+        }
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+
+    /** Notes in the journal how far each log is known to be committed. Does not block. */
+    void markCommitted(HardStateJournal journal) {
+        open.values().forEach(log -> {
+            GroupId group = log.id().group();
+            // Of thousands of logs most have nothing new.
+            if (log.commitMark() > journal.committed(group)) {
+                journal.markCommitted(group, () -> isOpen(log) ? log.commitMark() : 0);
+            }
+        });
+    }
+
+    /** The directory failed. Does not block. */
+    void fence(LogFailure failure) {
+        open.values().forEach(log -> log.fence(failure));
+    }
+
+    /** Gives back memory, without any further work. */
+    void abandon() {
+        open.values().forEach(PartitionLog::abandon);
+    }
+}

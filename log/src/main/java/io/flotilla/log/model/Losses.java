@@ -1,0 +1,11 @@
+package io.flotilla.log.model;
+
+/** What is done, when a log is opened, about entries that are damaged or missing and that no interrupted write explains. */
+public enum Losses {
+    /** Nobody else has them: the log is left as it is. */
+    REFUSED,
+    /** Others have them: those that are not known to be committed are cut, and fetched again. */
+    FETCHED,
+    /** Somebody has said that the log is to go on without them, and without what comes after them. */
+    ACCEPTED
+}
