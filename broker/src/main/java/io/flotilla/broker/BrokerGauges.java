@@ -1,10 +1,10 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.cluster.MetadataFollower;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metrics.Gauge;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.partition.Replica;
-import io.flotilla.broker.partition.Replicas;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.dir.LogDirectory;
 import java.util.function.Predicate;
 

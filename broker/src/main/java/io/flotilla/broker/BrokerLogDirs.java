@@ -1,11 +1,11 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.api.LogDirs;
-import io.flotilla.broker.partition.LogDirectories;
-import io.flotilla.broker.partition.PartitionId;
-import io.flotilla.broker.partition.Replica;
-import io.flotilla.broker.partition.ReplicaMoves;
-import io.flotilla.broker.partition.Replicas;
+import io.flotilla.broker.api.admin.LogDirs;
+import io.flotilla.broker.lifecycle.LogDirectories;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.logdir.ReplicaMoves;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;

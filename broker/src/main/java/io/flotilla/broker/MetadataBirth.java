@@ -1,11 +1,11 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.api.ApiException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.net.Peers;
-import io.flotilla.broker.partition.Replica;
+import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataBegunRequest;

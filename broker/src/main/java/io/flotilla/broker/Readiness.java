@@ -2,8 +2,8 @@ package io.flotilla.broker;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.lifecycle.OpeningProgress;
 import io.flotilla.broker.metrics.Health;
-import io.flotilla.broker.partition.OpeningProgress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;

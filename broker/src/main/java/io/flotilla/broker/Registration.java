@@ -1,11 +1,11 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.cluster.BrokerRegistrar;
-import io.flotilla.broker.cluster.MetadataImage;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.HostPort;
-import io.flotilla.broker.partition.Replica;
+import io.flotilla.broker.controller.client.BrokerRegistrar;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import java.util.concurrent.CompletableFuture;

@@ -2,10 +2,10 @@ package io.flotilla.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.api.LogDirs.LogDir;
-import io.flotilla.broker.api.LogDirs.ReplicaSize;
-import io.flotilla.broker.partition.PartitionId;
-import io.flotilla.broker.partition.TestCluster;
+import io.flotilla.broker.api.admin.LogDirs.LogDir;
+import io.flotilla.broker.api.admin.LogDirs.ReplicaSize;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.TestCluster;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -3,8 +3,8 @@ package io.flotilla.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.machine.TestLoop;
-import io.flotilla.broker.net.TestPeers;
+import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.peer.TestPeers;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

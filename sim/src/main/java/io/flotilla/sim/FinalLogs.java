@@ -1,7 +1,7 @@
 package io.flotilla.sim;
 
-import io.flotilla.broker.partition.PartitionId;
-import io.flotilla.broker.partition.Replica;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;

@@ -1,8 +1,8 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.Broker;
-import io.flotilla.broker.partition.PartitionId;
-import io.flotilla.broker.partition.Replica;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.raft.core.RaftCore;

@@ -1,11 +1,11 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.Broker;
-import io.flotilla.broker.cluster.Assignment;
-import io.flotilla.broker.cluster.TopicInfo;
+import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.partition.PartitionId;
-import io.flotilla.broker.partition.Replica;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RaftCore;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.flotilla.sim;
 
-import io.flotilla.broker.partition.Rules;
+import io.flotilla.broker.replica.Rules;
 import io.flotilla.log.fs.FileSystem;
 import java.util.function.UnaryOperator;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.partition.Replica;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

@@ -1,8 +1,8 @@
 package io.flotilla.sim;
 
-import io.flotilla.broker.partition.Rules;
-import io.flotilla.broker.partition.ServingRules;
-import io.flotilla.broker.partition.WrongServing;
+import io.flotilla.broker.replica.Rules;
+import io.flotilla.broker.replica.ServingRules;
+import io.flotilla.broker.replica.WrongServing;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.WrongLog;
 import io.flotilla.log.fs.FileSystem;

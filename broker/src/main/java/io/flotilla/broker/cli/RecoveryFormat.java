@@ -1,7 +1,7 @@
 package io.flotilla.broker.cli;
 
 import io.flotilla.broker.cli.explain.Recovery;
-import io.flotilla.broker.cluster.TopicNames;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.io.PrintWriter;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.machine.Delivery;
-import io.flotilla.broker.machine.Held;
-import io.flotilla.broker.machine.MachineRecord;
-import io.flotilla.broker.machine.Outcome;
+import io.flotilla.broker.coordinator.Delivery;
+import io.flotilla.broker.coordinator.Held;
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 

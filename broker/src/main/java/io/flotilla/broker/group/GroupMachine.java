@@ -1,12 +1,12 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMachine;
+import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.RandomSource;
-import io.flotilla.broker.machine.MachineRecord;
-import io.flotilla.broker.machine.Outcome;
-import io.flotilla.broker.machine.StateMachine;
-import io.flotilla.broker.machine.Timers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.OffsetCommitKey;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.machine.MachineRecord;
+import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.wire.message.GroupMetadataKey;
 import io.flotilla.wire.message.GroupMetadataValue;
 import io.flotilla.wire.message.Message;

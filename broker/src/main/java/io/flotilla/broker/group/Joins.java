@@ -2,10 +2,10 @@ package io.flotilla.broker.group;
 
 import static io.flotilla.broker.group.GroupState.STABLE;
 
+import io.flotilla.broker.coordinator.Held;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
-import io.flotilla.broker.machine.Held;
-import io.flotilla.broker.machine.Outcome;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.machine.Held;
+import io.flotilla.broker.coordinator.Held;
 import java.util.List;
 
 /** A member of a group. */

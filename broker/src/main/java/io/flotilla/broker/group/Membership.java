@@ -1,7 +1,7 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.machine.Held;
-import io.flotilla.broker.machine.Outcome;
+import io.flotilla.broker.coordinator.Held;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,10 +5,10 @@ import static io.flotilla.broker.group.GroupState.EMPTY;
 import static io.flotilla.broker.group.GroupState.PREPARING_REBALANCE;
 import static io.flotilla.broker.group.GroupState.STABLE;
 
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.machine.MachineRecord;
-import io.flotilla.broker.machine.Outcome;
-import io.flotilla.broker.machine.Timers;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.machine.MachineRecord;
-import io.flotilla.broker.machine.Outcome;
-import io.flotilla.broker.machine.Timers;
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.Timers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

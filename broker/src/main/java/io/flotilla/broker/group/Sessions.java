@@ -1,7 +1,7 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.machine.Outcome;
-import io.flotilla.broker.machine.Timers;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.Timers;
 import java.util.function.BiFunction;
 
 /** The clocks that run against members: one timer for each, set back at every sign of life. */

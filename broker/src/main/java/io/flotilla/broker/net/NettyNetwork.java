@@ -7,6 +7,7 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.peer.BrokersOnly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;

@@ -1,2 +1,2 @@
-/** Netty: sockets, framing, flushes, peer links. The only place that knows Netty's network classes. */
+/** Netty's side of the network and scheduler ports: sockets, framing, flushes and event loops. */
 package io.flotilla.broker.net;

@@ -7,7 +7,7 @@ import static io.flotilla.broker.cli.ReportedReplicas.unopened;
 import static io.flotilla.broker.cli.ReportedReplicas.unreachableFollower;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.api.DescribeReplicasHandler;
+import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.explain.Explainer;
 import io.flotilla.broker.cli.explain.Explanation;
 import io.flotilla.broker.cli.explain.Recovery;

@@ -6,8 +6,8 @@ import static io.flotilla.broker.group.GroupBed.SESSION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.group.GroupBed.Client;
-import io.flotilla.broker.partition.NotLeaderException;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

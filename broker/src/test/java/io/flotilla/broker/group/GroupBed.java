@@ -1,11 +1,11 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.coordinator.MachineHost;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.PromptFuture;
+import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.RandomSource;
-import io.flotilla.broker.machine.MachineHost;
-import io.flotilla.broker.machine.Outcome;
-import io.flotilla.broker.machine.PromptFuture;
-import io.flotilla.broker.machine.TestLoop;
-import io.flotilla.broker.machine.TestPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

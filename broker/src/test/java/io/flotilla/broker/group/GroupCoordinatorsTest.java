@@ -3,9 +3,9 @@ package io.flotilla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.broker.cluster.TopicInfo;
-import io.flotilla.broker.machine.PromptFuture;
-import io.flotilla.broker.partition.PartitionId;
+import io.flotilla.broker.coordinator.PromptFuture;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Collections;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.cluster.Leaders;
-import io.flotilla.broker.cluster.Liveness;
-import io.flotilla.broker.cluster.TestMetadata;
-import io.flotilla.broker.cluster.TopicInfo;
+import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.SystemRandom;
-import io.flotilla.broker.machine.TestLoop;
-import io.flotilla.broker.machine.TestPartition;
-import io.flotilla.broker.partition.PartitionId;
+import io.flotilla.broker.metadata.Leaders;
+import io.flotilla.broker.metadata.Liveness;
+import io.flotilla.broker.metadata.TestMetadata;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** A network in memory, on one loop, whose hosts a test can kill, silence and bring back. */
-final class MemoryNetwork implements Network {
+public final class MemoryNetwork implements Network {
     /** Where buffers to be sent come from. */
-    final ScarceMemory memory = new ScarceMemory();
+    public final ScarceMemory memory = new ScarceMemory();
 
     private final EventLoop loop;
     private final Map<InetSocketAddress, Supplier<ConnectionHandler>> listeners = new LinkedHashMap<>();
     private final List<End> ends = new ArrayList<>();
     private int dials;
 
-    MemoryNetwork(EventLoop loop) {
+    public MemoryNetwork(EventLoop loop) {
         this.loop = loop;
     }
 
@@ -66,18 +66,18 @@ final class MemoryNetwork implements Network {
     }
 
     /** Connections dialed so far. */
-    int dials() {
+    public int dials() {
         return dials;
     }
 
     /** The process that listens there dies: its connections are reset, and nothing listens any more. */
-    void kill(InetSocketAddress address) {
+    public void kill(InetSocketAddress address) {
         listeners.remove(address);
         reset(address);
     }
 
     /** All connections to this address break. */
-    void reset(InetSocketAddress address) {
+    public void reset(InetSocketAddress address) {
         for (End end : List.copyOf(ends)) {
             if (end.address.equals(address)) {
                 end.end(new Closed(Closed.Cause.REMOTE, "reset"));
@@ -86,7 +86,7 @@ final class MemoryNetwork implements Network {
     }
 
     /** Everything on the connections to this address that exist now is lost without a word. */
-    void silence(InetSocketAddress address) {
+    public void silence(InetSocketAddress address) {
         ends.stream().filter(end -> end.address.equals(address)).forEach(end -> end.silent = true);
     }
 

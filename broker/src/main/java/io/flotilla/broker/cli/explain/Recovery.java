@@ -1,6 +1,6 @@
 package io.flotilla.broker.cli.explain;
 
-import io.flotilla.broker.api.DescribeReplicasHandler;
+import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.client.ReplicaReports.Report;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.util.ArrayList;

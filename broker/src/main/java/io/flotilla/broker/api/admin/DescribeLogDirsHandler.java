@@ -1,0 +1,101 @@
+package io.flotilla.broker.api.admin;
+
+import io.flotilla.broker.api.admin.LogDirs.LogDir;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeLogDirsResponse;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * DescribeLogDirs: this broker's directories and the replicas in them, all of them when no topics are given. v3 has an error
+ * for the whole, v4 the space (KIP-827). The metadata log is a replica, too, but no topic of the user's; it is left out, as
+ * are replicas of topics that are being deleted.
+ */
+public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequest, DescribeLogDirsResponse> {
+    private final LogDirs dirs;
+    private final MetadataCache metadata;
+
+    public DescribeLogDirsHandler(LogDirs dirs, MetadataCache metadata) {
+        this.dirs = dirs;
+        this.metadata = metadata;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_LOG_DIRS;
+    }
+
+    @Override
+    public CompletableFuture<DescribeLogDirsResponse> handle(RequestContext context, DescribeLogDirsRequest request) {
+        return dirs.describe(wanted(request)).thenApply(this::answer);
+    }
+
+    @Override
+    public DescribeLogDirsResponse error(
+            RequestContext context, DescribeLogDirsRequest request, ErrorCode error, String message) {
+        return DescribeLogDirsResponse.builder().errorCode(error.code()).build();
+    }
+
+    private DescribeLogDirsResponse answer(List<LogDir> found) {
+        List<DescribeLogDirsResponse.LogDir> results = new ArrayList<>();
+        for (LogDir dir : found) {
+            results.add(DescribeLogDirsResponse.LogDir.builder()
+                    .errorCode(dir.error().code())
+                    .logDir(dir.path())
+                    .totalBytes(dir.totalBytes())
+                    .usableBytes(dir.usableBytes())
+                    .topics(topics(dir))
+                    .build());
+        }
+        return DescribeLogDirsResponse.builder().results(results).build();
+    }
+
+    /** The partitions asked for; null for all. */
+    private Set<PartitionId> wanted(DescribeLogDirsRequest request) {
+        if (request.topics() == null) {
+            return null;
+        }
+        MetadataImage image = metadata.image();
+        Set<PartitionId> wanted = new HashSet<>();
+        for (DescribeLogDirsRequest.Topic asked : request.topics()) {
+            TopicInfo topic = image.topic(asked.topic());
+            if (topic != null) {
+                asked.partitions().forEach(partition -> wanted.add(new PartitionId(topic.id(), partition)));
+            }
+        }
+        return wanted;
+    }
+
+    private List<DescribeLogDirsResponse.Topic> topics(LogDir dir) {
+        MetadataImage image = metadata.image();
+        SortedMap<String, List<DescribeLogDirsResponse.Partition>> byTopic = new TreeMap<>();
+        for (LogDirs.ReplicaSize replica : dir.replicas()) {
+            TopicInfo topic = image.topic(replica.partition().topicId());
+            if (topic != null) {
+                byTopic.computeIfAbsent(topic.name(), name -> new ArrayList<>())
+                        .add(DescribeLogDirsResponse.Partition.builder()
+                                .partitionIndex(replica.partition().partition())
+                                .partitionSize(replica.sizeBytes())
+                                .offsetLag(replica.offsetLag())
+                                .isFutureKey(replica.isFuture())
+                                .build());
+            }
+        }
+        List<DescribeLogDirsResponse.Topic> topics = new ArrayList<>();
+        byTopic.forEach((name, partitions) -> topics.add(new DescribeLogDirsResponse.Topic(name, partitions)));
+        return topics;
+    }
+}

@@ -1,0 +1,28 @@
+package io.flotilla.broker.api.admin;
+
+import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.UnregisterBrokerRequest;
+import io.flotilla.wire.message.UnregisterBrokerResponse;
+
+/**
+ * UnregisterBroker (KIP-631): the cluster forgets a broker that is gone for good. Unlike Kafka, it refuses that of one that is alive
+ * or has replicas: what is on its disks could not be told from what is outdated when it comes back.
+ */
+public final class UnregisterBrokerHandler
+        extends MetadataLeaderHandler<UnregisterBrokerRequest, UnregisterBrokerResponse> {
+    public UnregisterBrokerHandler(MetadataLeader leader) {
+        super(ApiKey.UNREGISTER_BROKER, leader, ClusterController::unregisterBroker);
+    }
+
+    @Override
+    public UnregisterBrokerResponse error(
+            RequestContext context, UnregisterBrokerRequest request, ErrorCode error, String message) {
+        return UnregisterBrokerResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
+    }
+}

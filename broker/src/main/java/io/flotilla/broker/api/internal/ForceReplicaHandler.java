@@ -1,0 +1,233 @@
+package io.flotilla.broker.api.internal;
+
+import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.lifecycle.Retry;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.Route;
+import io.flotilla.broker.request.Steps;
+import io.flotilla.raft.core.Role;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * ForceReplica (32021), for {@code flotilla partition recover} alone: makes the replica here the only voter of its group, with what
+ * it has, or with nothing where nobody has anything. One that is damaged goes on with what comes before the damage. Unsafe, and for
+ * people to decide; see {@link io.flotilla.raft.core.RaftCore#forceSoleVoter} and
+ * {@link io.flotilla.raft.core.RaftCore#foundAnew}. The answer comes once the replica leads.
+ */
+public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, ForceReplicaResponse> {
+    private static final Logger LOG = LoggerFactory.getLogger(ForceReplicaHandler.class);
+    private static final long LOOK_MS = 20;
+    private static final int LOOKS = 500;
+    private static final long PATIENCE_NANOS = 10_000_000_000L;
+    private static final long TERM_MS = 2_000;
+    /** Brokers that live have called this one by then, however lately it was started: they dial at least twice a second. */
+    private static final long CALLS_MS = 1_000;
+    /** What is reported of a replica that is not open. */
+    private static final int NO_TERM = -1;
+
+    private final Replicas replicas;
+    private final Clock clock;
+    private final Supplier<? extends Collection<Integer>> callers;
+
+    /** @param callers the living brokers of this cluster that hold links to this one */
+    public ForceReplicaHandler(Replicas replicas, Clock clock, Supplier<? extends Collection<Integer>> callers) {
+        this.replicas = replicas;
+        this.clock = clock;
+        this.callers = callers;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.FORCE_REPLICA;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<ForceReplicaResponse> handle(RequestContext context, ForceReplicaRequest request) {
+        PartitionId id = new PartitionId(request.topicId(), request.partition());
+        Replica replica = replicas.get(id);
+        if (replica == null && (replicas.remains(id) == null || request.term() != NO_TERM)) {
+            throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no open replica here");
+        }
+        boolean isMetadata = id.equals(PartitionId.METADATA);
+        return (isMetadata ? awaitCalls(context.loop()) : noteGoingOn(context.loop(), id))
+                .thenCompose(nothing -> replica == null
+                        ? openDamaged(id).thenCompose(opened -> PartitionCalls.ask(opened, () -> lead(context, opened)))
+                        : PartitionCalls.ask(replica, () -> force(context, request, replica)));
+    }
+
+    private static CompletableFuture<Void> awaitCalls(EventLoop loop) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        loop.schedule(() -> over.complete(null), CALLS_MS);
+        return over;
+    }
+
+    /** The leader of the metadata may be a new one itself. */
+    private CompletableFuture<Void> noteGoingOn(EventLoop loop, PartitionId id) {
+        long deadlineNanos = clock.nanoTime() + PATIENCE_NANOS;
+        return Retry.run(loop, LOOK_MS, () -> replicas.noteGoingOn(id), failure -> {
+            if (clock.nanoTime() - deadlineNanos >= 0) {
+                throw new ApiException(
+                        ErrorCode.NOT_CONTROLLER,
+                        "the cluster metadata cannot be told that the partition goes on here; if that has lost its"
+                                + " majority, recover __cluster_metadata-0 first");
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public ForceReplicaResponse error(
+            RequestContext context, ForceReplicaRequest request, ErrorCode error, String message) {
+        return failed(error, message);
+    }
+
+    private static ForceReplicaResponse failed(ErrorCode error, String message) {
+        return ForceReplicaResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
+    }
+
+    private CompletableFuture<ForceReplicaResponse> force(
+            RequestContext context, ForceReplicaRequest request, Replica replica) {
+        long lastIndex = replica.group().core().lastIndex();
+        if (replica.term() != request.term() || lastIndex != request.lastIndex()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the replica has changed since it was looked at: it is in term %d, and its log ends at index %d"
+                            .formatted(replica.term(), lastIndex));
+        }
+        return force(context, replica);
+    }
+
+    private CompletableFuture<Replica> openDamaged(PartitionId id) {
+        String obstacle = id.equals(PartitionId.METADATA) ? obstacleToNewMetadata() : null;
+        if (obstacle != null) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, obstacle);
+        }
+        return replicas.openWithLosses(id).exceptionally(failure -> {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST,
+                    "it cannot be opened: " + Route.cause(failure).getMessage());
+        });
+    }
+
+    /** Has a replica lead alone that was damaged. The only one there ever was needs nobody's word for it. */
+    private CompletableFuture<ForceReplicaResponse> lead(RequestContext context, Replica opened) {
+        return opened.group().core().role() == Role.LEADER ? watch(opened) : force(context, opened);
+    }
+
+    private CompletableFuture<ForceReplicaResponse> force(RequestContext context, Replica replica) {
+        boolean isEmptyMetadata = replica.id().equals(PartitionId.METADATA)
+                && replica.group().core().lastIndex() == 0;
+        String obstacle = isEmptyMetadata ? obstacleToNewMetadata() : null;
+        if (obstacle == null) {
+            obstacle = replica.group().core().configuration().members().isEmpty()
+                    ? foundAnew(context, replica)
+                    : forceSoleVoter(context, replica);
+        }
+        if (obstacle != null) {
+            LOG.warn("Unsafe recovery of {} was refused: {}", replica.name(), obstacle);
+            throw new ApiException(ErrorCode.INVALID_REQUEST, obstacle);
+        }
+        return watch(replica);
+    }
+
+    /**
+     * A term to begin with. Brokers and clients go by the leader of the highest term they have heard of, and which that is nobody here may
+     * remember. The time since 1970 in units of two seconds, good until 2106, is more than a partition has had elections, and grows faster.
+     */
+    private int lateTerm() {
+        return (int) (clock.millis() / TERM_MS);
+    }
+
+    /** Why the cluster metadata must not begin anew here, or null: others would not go with it, and had to give up their data. */
+    private String obstacleToNewMetadata() {
+        Collection<Integer> living = callers.get();
+        if (!replicas.mayBeginMetadataAnew()) {
+            return "this broker has no metadata, and without any this would be another cluster";
+        }
+        return living.isEmpty()
+                ? null
+                : "other brokers of this cluster live and may have its metadata: %s. Name one in controller.quorum.voters of this broker, beside"
+                                .formatted(living)
+                        + " itself, and restart it: it is mended from there. If it does not get ready, try this again with -b and the other's"
+                        + " address. Only if none has any metadata, stop them first";
+    }
+
+    /** Begins with nothing. */
+    private String foundAnew(RequestContext context, Replica replica) {
+        LOG.warn(
+                "UNSAFE RECOVERY of {}, asked for by {}: this replica is empty, and the partition begins anew with it. Every record"
+                        + " that it ever had is given up.",
+                replica.name(),
+                context.clientAddress());
+        return replica.group().foundAnew(lateTerm());
+    }
+
+    private String forceSoleVoter(RequestContext context, Replica replica) {
+        LOG.warn(
+                "UNSAFE RECOVERY of {}, asked for by {}: this replica becomes the only voter of its group with what it"
+                        + " holds, up to offset {}. Known to be committed: up to offset {}. Whatever other replicas"
+                        + " acknowledged beyond is given up.",
+                replica.name(),
+                context.clientAddress(),
+                replica.logEndOffset(),
+                replica.highWatermark());
+        return replica.group().forceSoleVoter(lateTerm());
+    }
+
+    private static CompletableFuture<ForceReplicaResponse> watch(Replica replica) {
+        CompletableFuture<ForceReplicaResponse> done = new CompletableFuture<>();
+        watch(replica, replica.group().core().term(), LOOKS, done);
+        return done;
+    }
+
+    /**
+     * Looks now and then whether the replica has led since it was made to, in that term or, with a slow disk, the next. By then it may have
+     * taken in others, and even have handed over to one of them.
+     */
+    private static void watch(Replica replica, int term, int looks, CompletableFuture<ForceReplicaResponse> done) {
+        if (replica.lastLedTerm() >= term) {
+            LOG.warn(
+                    "UNSAFE RECOVERY of {} is done: it is led from here in term {}, and ends at offset {}",
+                    replica.name(),
+                    replica.lastLedTerm(),
+                    replica.highWatermark());
+            done.complete(ForceReplicaResponse.builder()
+                    .term(replica.lastLedTerm())
+                    .highWatermark(replica.highWatermark())
+                    .build());
+        } else if (looks == 0 || !replica.isServing()) {
+            done.complete(
+                    failed(ErrorCode.REQUEST_TIMED_OUT, "the replica does not come to lead: see its broker's log"));
+        } else {
+            replica.loop().schedule(() -> Steps.take(done, () -> watch(replica, term, looks - 1, done)), LOOK_MS);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Handlers of authentication and authorization. */
+package io.flotilla.broker.api.security;

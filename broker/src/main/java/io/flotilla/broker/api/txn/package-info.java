@@ -1,0 +1,2 @@
+/** Handlers of producer ids and transactions. */
+package io.flotilla.broker.api.txn;

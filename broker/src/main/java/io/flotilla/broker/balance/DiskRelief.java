@@ -1,0 +1,132 @@
+package io.flotilla.broker.balance;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.quorum.Quorum;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has partitions led elsewhere whose log directory here is short of space, or hangs, so that records can still be written to them.
+ * Only by replicas that have room, which their brokers are asked: leadership must not go round among disks that are all full.
+ * On one loop.
+ */
+public final class DiskRelief {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskRelief.class);
+
+    private static final long LOOK_MS = 1_000;
+    /** Partitions handed over at a time. */
+    private static final int MOST_PARTITIONS = 500;
+
+    private final int nodeId;
+    private final EventLoop loop;
+    private final Replicas replicas;
+    private final MetadataCache metadata;
+    private final RoomQuery room;
+
+    public DiskRelief(int nodeId, EventLoop loop, Replicas replicas, MetadataCache metadata, RoomQuery room) {
+        this.nodeId = nodeId;
+        this.loop = loop;
+        this.replicas = replicas;
+        this.metadata = metadata;
+        this.room = room;
+    }
+
+    /** Looks now and then from now on. */
+    public void start() {
+        loop.schedule(this::look, LOOK_MS);
+    }
+
+    private void look() {
+        Map<Replica, TopicInfo> needy = needy();
+        Map<Integer, List<DescribeLogDirsRequest.Topic>> questions = new TreeMap<>();
+        needy.forEach((replica, topic) -> {
+            int partition = replica.id().partition();
+            for (int broker : topic.assignments().get(partition).replicas()) {
+                if (broker != nodeId) {
+                    questions
+                            .computeIfAbsent(broker, id -> new ArrayList<>())
+                            .add(new DescribeLogDirsRequest.Topic(topic.name(), List.of(partition)));
+                }
+            }
+        });
+        Map<Integer, Set<String>> roomy = new TreeMap<>();
+        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        questions.forEach((broker, topics) ->
+                answers.add(room.ask(broker, topics).thenAcceptAsync(names -> roomy.put(broker, names), loop)));
+        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenRunAsync(
+                        () -> {
+                            needy.keySet().forEach(replica -> relieve(replica, roomy));
+                            loop.schedule(this::look, LOOK_MS);
+                        },
+                        loop);
+    }
+
+    /** Also those that have been elected and can commit nothing: for that they may need the disk that hangs. */
+    private Map<Replica, TopicInfo> needy() {
+        Map<Replica, TopicInfo> found = new LinkedHashMap<>();
+        for (Replica replica : replicas.all()) {
+            TopicInfo topic = metadata.image().topic(replica.id().topicId());
+            LogDirectory directory = replica.directory();
+            if (topic != null
+                    && found.size() < MOST_PARTITIONS
+                    && replica.leaderId() == nodeId
+                    && (directory.isShortOfSpace() || directory.isHanging())) {
+                found.put(replica, topic);
+            }
+        }
+        return found;
+    }
+
+    private static void relieve(Replica replica, Map<Integer, Set<String>> roomy) {
+        Set<Integer> brokers = new TreeSet<>();
+        roomy.forEach((broker, names) -> {
+            if (names.contains(replica.name())) {
+                brokers.add(broker);
+            }
+        });
+        if (!brokers.isEmpty()) {
+            replica.loop().execute(() -> handOver(replica, brokers));
+        }
+    }
+
+    /**
+     * Has one of these brokers lead, if the replica does and its disk is short of space; or hangs, and the others can do without it:
+     * else it would be needed for the election too. On the replica's loop.
+     *
+     * @param brokers the others whose disks work and have room
+     */
+    public static void handOver(Replica replica, Set<Integer> brokers) {
+        LogDirectory directory = replica.directory();
+        String problem = directory.isShortOfSpace()
+                ? "is short of space"
+                : directory.isHanging() && isDispensable(replica, brokers) ? "hangs" : null;
+        if (problem != null && replica.group().handOver(brokers::contains)) {
+            LOG.info("{}: {} {}; another broker is to lead", replica.name(), directory.path(), problem);
+        }
+    }
+
+    /**
+     * Whether others have committed what is not on this disk. They may also be able to, and wait for what only this disk has, which
+     * cannot be read: the next leader has it.
+     */
+    private static boolean isDispensable(Replica replica, Set<Integer> brokers) {
+        RaftCore core = replica.group().core();
+        return core.isBehindCommit() || Quorum.isQuorum(core.configuration(), brokers::contains);
+    }
+}

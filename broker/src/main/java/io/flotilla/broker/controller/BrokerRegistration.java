@@ -1,0 +1,193 @@
+package io.flotilla.broker.controller;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.GroupProperties;
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.Disks;
+import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.metadata.Liveness;
+import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.log.model.LogId;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterBrokerRecord;
+import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
+import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.ClusterVotersRecord;
+import io.flotilla.wire.message.RegisterBrokerRequest;
+import io.flotilla.wire.message.RegisterBrokerResponse;
+import io.flotilla.wire.message.UnregisterBrokerResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** Lets brokers into the cluster, and out of it: who has data of another one, or the node id of a living one, stays out. */
+final class BrokerRegistration {
+    private final MetadataState state;
+    private final Liveness liveness;
+    private final BrokerConfig config;
+    private final RandomGenerator random;
+    private final Supplier<List<LogId>> logs;
+
+    /**
+     * @param config says who votes in the metadata group, as long as nobody has said otherwise
+     * @param logs those on the disks of the broker that this runs on
+     */
+    BrokerRegistration(
+            MetadataState state,
+            Liveness liveness,
+            BrokerConfig config,
+            RandomGenerator random,
+            Supplier<List<LogId>> logs) {
+        this.state = state;
+        this.liveness = liveness;
+        this.config = config;
+        this.random = random;
+        this.logs = logs;
+    }
+
+    Outcome<RegisterBrokerResponse> register(RegisterBrokerRequest request) {
+        try {
+            check(request);
+        } catch (Refusal refusal) {
+            return Outcome.read(RegisterBrokerResponse.builder()
+                    .errorCode(refusal.code())
+                    .errorMessage(refusal.getMessage())
+                    .build());
+        }
+        List<MachineRecord> records = new ArrayList<>();
+        String clusterId = state.clusterId;
+        if (clusterId == null) {
+            clusterId =
+                    request.clusterId() == null ? Identifiers.text(Identifiers.random(random)) : request.clusterId();
+            records.add(RecordType.encode(new ClusterIdRecord(clusterId)));
+            if (request.clusterId() != null) {
+                records.addAll(beginAnew());
+            }
+        }
+        if (state.metadataVoters.isEmpty()) {
+            records.add(RecordType.encode(
+                    new ClusterVotersRecord(List.copyOf(config.voters().keySet()))));
+        }
+        if (isNews(request)) {
+            records.add(RecordType.encode(new ClusterBrokerRecord(
+                    request.brokerId(),
+                    request.incarnation(),
+                    request.host(),
+                    request.port(),
+                    request.rack(),
+                    request.directories())));
+        }
+        if (!state.brokers.containsKey(request.brokerId())) {
+            records.addAll(replicasOfOffsets(request.brokerId()));
+        }
+        return new Outcome<>(
+                records, RegisterBrokerResponse.builder().clusterId(clusterId).build());
+    }
+
+    /** Before the broker's own record, by which partitions of which it has no log are known to have had one. */
+    private List<MachineRecord> beginAnew() {
+        return new TopicsOnDisk(new TopicDefaults(state, config), config.nodeId()).records(logs.get());
+    }
+
+    /**
+     * A group may have come while there were too few brokers for the replicas that {@link TopicNames#CONSUMER_OFFSETS} has where
+     * nobody has said how many: those that join later take them.
+     */
+    private List<MachineRecord> replicasOfOffsets(int newcomer) {
+        TopicInfo offsets = state.topicsByName.get(TopicNames.CONSUMER_OFFSETS);
+        boolean isSet = config.explicit(GroupProperties.OFFSETS_REPLICATION_FACTOR) != null;
+        return offsets == null || isSet
+                ? List.of()
+                : new Reassignments(state)
+                        .addReplicas(offsets, newcomer, config.get(GroupProperties.OFFSETS_REPLICATION_FACTOR));
+    }
+
+    private void check(RegisterBrokerRequest request) {
+        int id = request.brokerId();
+        if (id < 0 || request.host().isEmpty() || request.port() < 1 || request.port() > 65_535) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REGISTRATION,
+                    "Broker %d at %s:%d cannot be registered: an id of 0 or more, a host and a port are needed"
+                            .formatted(id, request.host(), request.port()));
+        }
+        // An only voter that leads metadata without a cluster, and has data of one, was told to begin that one's anew.
+        // Several
+        // voters are not told so: what one has on its disks would then stand for what all have.
+        boolean beginsAnew = state.clusterId == null && id == config.nodeId() && config.isOnlyVoter();
+        if (request.clusterId() != null && !request.clusterId().equals(state.clusterId) && !beginsAnew) {
+            throw new Refusal(
+                    ErrorCode.INCONSISTENT_CLUSTER_ID,
+                    "The data of broker %d belongs to cluster %s, this is cluster %s"
+                            .formatted(id, request.clusterId(), state.clusterId));
+        }
+        Long known = state.incarnations.get(id);
+        if (known != null && known != request.incarnation() && liveness.isAlive(id, known)) {
+            BrokerInfo other = state.brokers.get(id);
+            throw new Refusal(
+                    ErrorCode.DUPLICATE_BROKER_REGISTRATION,
+                    "Node id %d belongs to the broker at %s:%d, which is alive; give this broker another node.id"
+                            .formatted(id, other.host(), other.port()));
+        }
+    }
+
+    /** Has the cluster forget a broker that nothing hangs on any more. */
+    Outcome<UnregisterBrokerResponse> unregister(int broker) {
+        try {
+            checkUnused(broker);
+        } catch (Refusal refusal) {
+            return Outcome.read(UnregisterBrokerResponse.builder()
+                    .errorCode(refusal.code())
+                    .errorMessage(refusal.getMessage())
+                    .build());
+        }
+        return new Outcome<>(
+                List.of(RecordType.encode(new ClusterBrokerRemovalRecord(broker))),
+                UnregisterBrokerResponse.builder().build());
+    }
+
+    private void checkUnused(int broker) {
+        if (!state.brokers.containsKey(broker)) {
+            throw new Refusal(
+                    ErrorCode.BROKER_ID_NOT_REGISTERED,
+                    "Broker %d is not registered; these are: %s".formatted(broker, state.brokers.keySet()));
+        }
+        if (liveness.isAlive(broker)) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REQUEST, "Broker " + broker + " is alive, and would come back; stop it first");
+        }
+        if (state.metadataVoters.contains(broker)) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REQUEST,
+                    "Broker " + broker + " votes on the cluster metadata; remove it as a controller first");
+        }
+        for (TopicInfo topic : state.topicsByName.values()) {
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                if (topic.assignments().get(partition).isHostedBy(broker)) {
+                    throw new Refusal(
+                            ErrorCode.INVALID_REQUEST,
+                            "Broker %d has a replica of %s-%d, and maybe others; move them to other brokers first"
+                                    .formatted(broker, topic.name(), partition));
+                }
+            }
+        }
+    }
+
+    private boolean isNews(RegisterBrokerRequest request) {
+        BrokerInfo asked = new BrokerInfo(request.brokerId(), request.host(), request.port(), request.rack());
+        Long incarnation = state.incarnations.get(request.brokerId());
+        return !asked.equals(state.brokers.get(request.brokerId()))
+                || incarnation == null
+                || incarnation != request.incarnation()
+                || !Set.copyOf(request.directories())
+                        .equals(Set.copyOf(state.disks
+                                .getOrDefault(request.brokerId(), Disks.NONE)
+                                .directories()));
+    }
+}

@@ -1,0 +1,91 @@
+package io.flotilla.broker.coordinator;
+
+import io.netty.buffer.ByteBuf;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replays a partition's log into a new machine, one chunk a turn so that the loop's other work goes on. Ends at the log
+ * end of the moment it began: what a leader has in its log then either becomes committed or the leader falls.
+ */
+final class Loader {
+    /** Small, as many partitions may be loaded on one loop, by a process that has just started and is slow. */
+    private static final int CHUNK_BYTES = 128 << 10;
+
+    /** How long to wait before reading again what could not be read. */
+    private static final long RETRY_MS = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Loader.class);
+
+    private final String name;
+    private final LedPartition partition;
+    private final Consumer<RuntimeException> done;
+    private final long end;
+    private final Replay replay;
+    private boolean reading;
+    private boolean finished;
+
+    /** @param done called once on the partition's loop, with null, or with why the log's contents are unreadable */
+    Loader(String name, LedPartition partition, StateMachine machine, Consumer<RuntimeException> done) {
+        this.name = name;
+        this.partition = partition;
+        this.replay = new Replay(machine::replay);
+        this.done = done;
+        this.end = partition.logEndOffset();
+    }
+
+    /** Goes on from where it is; called at the start and whenever more may have been committed. */
+    void resume() {
+        if (finished || reading) {
+            return;
+        }
+        replay.skipTo(partition.logStartOffset()); // retention may have moved on
+        if (replay.next() >= end) {
+            finish(null);
+        } else if (replay.next() < partition.highWatermark()) {
+            reading = true;
+            partition.readCommitted(replay.next(), CHUNK_BYTES).whenComplete(this::arrived);
+        }
+    }
+
+    /** Stops without calling anybody. */
+    void cancel() {
+        finished = true;
+    }
+
+    private void arrived(ByteBuf chunk, Throwable failure) {
+        reading = false;
+        if (failure != null) {
+            if (!finished) {
+                LOG.warn(
+                        "{}: reading at offset {} failed and is tried again: {}",
+                        name,
+                        replay.next(),
+                        failure.toString());
+                partition.loop().schedule(this::resume, RETRY_MS);
+            }
+            return;
+        }
+        if (finished) {
+            chunk.release();
+            return;
+        }
+        try {
+            replay.take(chunk);
+        } catch (RuntimeException e) {
+            finish(e);
+            return;
+        } finally {
+            chunk.release();
+        }
+        partition.loop().schedule(this::resume, 0); // a mere task would run before what the sockets have
+    }
+
+    private void finish(RuntimeException failure) {
+        if (!finished) {
+            finished = true;
+            done.accept(failure);
+        }
+    }
+}

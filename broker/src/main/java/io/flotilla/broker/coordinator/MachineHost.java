@@ -1,0 +1,121 @@
+package io.flotilla.broker.coordinator;
+
+import io.flotilla.broker.env.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Runs a state machine on one replica: makes and loads it when the replica begins to lead, drops it when it stops, and in
+ * between turns commands into records and responses. Replica events come on the partition's loop; {@link #submit} may be
+ * called from any thread.
+ *
+ * <p>A command's records are applied to the machine before they are committed, so that the next command sees them, but no
+ * response leaves before everything the machine had applied by then is committed. Hence nobody sees state that could vanish
+ * with this leader. A leader that was deposed and does not know it yet answers no command with records; a read with nothing
+ * pending it still answers, from what was committed when it led, until it misses its majority and steps down.
+ */
+public final class MachineHost<S extends StateMachine> implements ReplicaListener {
+    /** A batch has a header of 61 bytes; what is left of the limit is for records. */
+    static final int BATCH_HEADER_BYTES = 61;
+
+    private static final long MIN_PASS_ON_MS = 1_000;
+    private static final long MAX_PASS_ON_MS = 32_000;
+
+    private final String name;
+    private final MachineFactory<S> factory;
+    private final Clock clock;
+
+    /** Written on the partition's loop; null when this replica does not lead. */
+    private volatile Tenure<S> tenure;
+
+    /** How long this replica leads next time before it passes on what it cannot read. */
+    private long passOnMs = MIN_PASS_ON_MS;
+
+    /**
+     * @param name of the partition, for log lines and failures
+     * @param clock for the records' timestamps
+     */
+    public MachineHost(String name, MachineFactory<S> factory, Clock clock) {
+        this.name = name;
+        this.factory = factory;
+        this.clock = clock;
+    }
+
+    /**
+     * Runs a command on the machine and completes with its response, on the partition's loop, once that is safe to show.
+     * A command that throws changes nothing: it must throw before it touches the machine.
+     *
+     * <p>Fails with {@link NotLeaderException} when this broker does not lead, or stopped before the commit (then the
+     * command may or may not have taken effect), with {@link LoadingException} while the machine is rebuilt, with
+     * {@link BatchTooLargeException} when the records do not fit a batch, and with whatever the command threw.
+     */
+    public <R> CompletableFuture<R> submit(Function<? super S, Outcome<R>> command) {
+        Tenure<S> current = tenure;
+        if (current == null) {
+            return CompletableFuture.failedFuture(new NotLeaderException("not the leader of " + name));
+        }
+        return current.submit(command);
+    }
+
+    /**
+     * Like {@link #submit}, for a command that only reads: it runs once a quorum has confirmed that this broker leads, so that
+     * its response is not older than the question even where another broker has taken over. Fails with
+     * {@link NotLeaderException} when that cannot be confirmed.
+     */
+    public <R> CompletableFuture<R> read(Function<? super S, Outcome<R>> command) {
+        Tenure<S> current = tenure;
+        if (current == null) {
+            return CompletableFuture.failedFuture(new NotLeaderException("not the leader of " + name));
+        }
+        return current.read(command);
+    }
+
+    @Override
+    public void leading(LedPartition partition) {
+        begin(partition);
+    }
+
+    @Override
+    public void notLeading() {
+        if (tenure != null) {
+            tenure.end(new NotLeaderException("no longer the leader of " + name));
+            tenure = null;
+        }
+    }
+
+    @Override
+    public void committed(LedPartition partition, long highWatermark) {
+        if (tenure != null) {
+            tenure.committed();
+        }
+    }
+
+    private void begin(LedPartition partition) {
+        Tenure<S> next = new Tenure<>(name, partition, factory, clock, this::reload, this::passOn);
+        tenure = next;
+        next.load();
+    }
+
+    /** A machine ran ahead of a log that refused its records: only what is in the log counts. */
+    private void reload(Tenure<S> failed) {
+        if (tenure == failed) {
+            begin(failed.partition());
+        }
+    }
+
+    /**
+     * Has another broker lead, which may know what this one does not: while brokers are replaced by newer ones, the log has records that
+     * older ones cannot read. Where nobody can, leadership goes round ever more slowly.
+     */
+    private void passOn(Tenure<S> unreadable) {
+        LedPartition partition = unreadable.partition();
+        Runnable handOver = () -> {
+            if (tenure == unreadable) {
+                partition.giveUpLeading();
+                passOn(unreadable);
+            }
+        };
+        partition.loop().schedule(handOver, passOnMs);
+        passOnMs = Math.min(2 * passOnMs, MAX_PASS_ON_MS);
+    }
+}

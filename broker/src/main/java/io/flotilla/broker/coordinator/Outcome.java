@@ -1,0 +1,36 @@
+package io.flotilla.broker.coordinator;
+
+import java.util.List;
+
+/**
+ * What a command asks for. Everything takes effect when the records, and everything the machine had applied before, are
+ * committed; until then nobody outside the machine sees any of it.
+ *
+ * @param records to append in this order, applied to the machine at once; empty for a read
+ * @param atomic whether the records are one unit, which has to fit a batch; where not, a leader that falls may leave some of them
+ * @param response to the caller; unused when {@code held} is given
+ * @param held the caller is not answered now but by a later {@link Delivery} to this; null otherwise
+ * @param deliveries responses to callers that earlier commands, or this one, left waiting
+ */
+public record Outcome<R>(
+        List<MachineRecord> records, boolean atomic, R response, Held<R> held, List<Delivery<?>> deliveries) {
+    /** Records that are one unit. */
+    public Outcome(List<MachineRecord> records, R response, Held<R> held, List<Delivery<?>> deliveries) {
+        this(records, true, response, held, deliveries);
+    }
+
+    /** Records that are one unit, and a response to the caller. */
+    public Outcome(List<MachineRecord> records, R response) {
+        this(records, response, null, List.of());
+    }
+
+    /** As many records as there may be, each of which makes sense without the others, and a response to the caller. */
+    public static <R> Outcome<R> ofMany(List<MachineRecord> records, R response) {
+        return new Outcome<>(records, false, response, null, List.of());
+    }
+
+    /** A response that changes nothing. */
+    public static <R> Outcome<R> read(R response) {
+        return new Outcome<>(List.of(), response);
+    }
+}

@@ -1,0 +1,2 @@
+/** The HTTP endpoint for metrics and health checks. */
+package io.flotilla.broker.http;

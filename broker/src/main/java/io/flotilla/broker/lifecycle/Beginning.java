@@ -1,0 +1,83 @@
+package io.flotilla.broker.lifecycle;
+
+import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.model.LogId;
+import io.flotilla.raft.host.RaftGroup;
+import io.flotilla.raft.host.RaftGroup.FirstElection;
+import io.flotilla.raft.quorum.Configuration;
+import java.util.Collection;
+import java.util.UUID;
+
+/**
+ * What a replica begins with that finds no data on this broker.
+ *
+ * @param lostUntil offset of the metadata record before which this broker may have had what is gone
+ * @param directories the log directories that this broker has, as far as metadata knows
+ */
+record Beginning(int nodeId, long lostUntil, Collection<UUID> directories) {
+    /**
+     * As metadata has it.
+     *
+     * @param deletedUntil offset of the record before which this broker may have deleted what it had, by metadata that the cluster has lost; -1 if it
+     *     has not
+     */
+    static Beginning of(int nodeId, MetadataImage image, long deletedUntil) {
+        return new Beginning(nodeId, Math.max(image.diskLostAt(nodeId), deletedUntil), image.directories(nodeId));
+    }
+
+    /**
+     * What it takes for its group. One that has been there since the partition's beginning knows the others. Any other may have been
+     * there before and have lost what it knew, or is new to a group that has seen change: it knows nobody until the leader
+     * tells it.
+     */
+    Configuration members(Assignment assignment) {
+        Assignment.Founding founding = assignment.founding();
+        return founding.faithful().contains(nodeId) && lostUntil < founding.offset()
+                ? Configuration.of(
+                        founding.replicas().stream().mapToInt(Integer::intValue).toArray())
+                : Configuration.NONE;
+    }
+
+    /** How it joins its group, also with data. */
+    JoiningTerms terms(Assignment assignment, boolean internal) {
+        FirstElection first = assignment.replicas().get(0) == nodeId ? FirstElection.STAND : FirstElection.HOLD_BACK;
+        return new JoiningTerms(
+                members(assignment), assignment.isOnlyOn(nodeId), new RaftGroup.Options(internal, internal, first));
+    }
+
+    /** Why a replica is not to be opened now, for people; null if it is. */
+    String obstacle(Assignment assignment, LogId logId, LogDirectories all) {
+        LogDirectory failed = failedUnnoticed(logId, all);
+        if (failed != null) {
+            return failed.failure().message();
+        }
+        return isOutOfReach(assignment, logId, all)
+                ? "its log is not in a log directory that works, and no other broker has a replica. Repair or mount"
+                        + " the one that failed, and restart this broker"
+                : null;
+    }
+
+    /**
+     * A directory that may have what is to be opened, and has failed without metadata knowing it yet; or null. Until it does, what is made
+     * anew would be taken for the first that there was, and another start would take what is in the directory for the newest.
+     */
+    private LogDirectory failedUnnoticed(LogId logId, LogDirectories all) {
+        boolean isMissing = all.holding(logId) == null;
+        return all.opened().stream()
+                .filter(directory -> directory.failure() != null
+                        && directories.contains(directory.identity().directoryId())
+                        && (isMissing || directory.contains(logId)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether the only replica may lie in a directory that does not work: made anew it would know nothing. */
+    private boolean isOutOfReach(Assignment assignment, LogId logId, LogDirectories all) {
+        return assignment.isOnlyOn(nodeId)
+                && members(assignment).equals(Configuration.NONE)
+                && all.failed() > 0
+                && all.holding(logId) == null;
+    }
+}

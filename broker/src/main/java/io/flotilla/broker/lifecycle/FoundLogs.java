@@ -1,0 +1,318 @@
+package io.flotilla.broker.lifecycle;
+
+import static io.flotilla.raft.core.HardState.FORGOTTEN;
+
+import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.fs.NoSpaceException;
+import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.fs.TooManyOpenFilesException;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.model.LogId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Settles what becomes of the logs that a broker finds on its disks when it starts, before any of them is opened: metadata says
+ * which are wanted here, and since when the broker has had which directory. Used once; blocking.
+ *
+ * <p>A directory that was away may hold replicas that were made anew in another one meanwhile, and have voted and acknowledged
+ * there. It must not come about that they vote twice, or that one broker has two logs of a partition. So where all directories
+ * are here in which that can have happened, the copy counts that its group last took in; otherwise the replicas in the returned
+ * directory remember nothing, until their groups have taken them in anew. What does not count is set aside.
+ */
+public final class FoundLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
+
+    private final int nodeId;
+    private final LogDirectories directories;
+    private final MetadataImage image;
+    private final boolean mayHaveKnownMore;
+    /** Directories that were away, with the record in which they had come when they were last used. */
+    private final Map<LogDirectory, Long> returned = new LinkedHashMap<>();
+
+    /**
+     * @param image newer than this broker's registration
+     * @param mayHaveKnownMore whether what this broker went by last may have been newer: after an unsafe recovery the cluster goes on with less
+     */
+    FoundLogs(int nodeId, LogDirectories directories, MetadataImage image, boolean mayHaveKnownMore) {
+        this.nodeId = nodeId;
+        this.directories = directories;
+        this.image = image;
+        this.mayHaveKnownMore = mayHaveKnownMore;
+    }
+
+    /** @throws UncheckedIOException when it cannot be told now what becomes of them, because no files can be opened */
+    void settle() {
+        directories.working().forEach(this::noteIfReturned);
+        directories.working().forEach(this::removeUnwanted);
+        returned.forEach(this::forgetIfMuchIsHidden);
+        Set<LogId> all = new LinkedHashSet<>();
+        directories.working().forEach(directory -> all.addAll(directory.logs()));
+        all.forEach(this::keepOneCopy);
+        // Last: after a crash all this is looked at again.
+        directories.working().forEach(this::noteRegistration);
+    }
+
+    private void noteIfReturned(LogDirectory directory) {
+        try {
+            OptionalLong noted = directory.notes().registered();
+            if (noted.isPresent() && noted.getAsLong() != since(directory)) {
+                LOG.warn("Log directory {} is back after this broker has been without it", directory.path());
+                returned.put(directory, noted.getAsLong());
+            }
+        } catch (IOException e) {
+            fail(directory, "since when it belongs to this broker cannot be read", e);
+        }
+    }
+
+    private void noteRegistration(LogDirectory directory) {
+        try {
+            OptionalLong noted = directory.notes().registered();
+            long since = since(directory);
+            if (since >= 0 && (noted.isEmpty() || noted.getAsLong() != since)) {
+                directory.notes().noteRegistered(since);
+            }
+        } catch (NoSpaceException e) {
+            LOG.warn("Since when {} belongs to this broker cannot be noted: {}", directory.path(), e.getMessage());
+            if (returned.containsKey(directory)) {
+                fail(directory, "since when it belongs to this broker cannot be noted", e);
+            }
+        } catch (IOException e) {
+            fail(directory, "since when it belongs to this broker cannot be noted", e);
+        }
+    }
+
+    /** Whoever can open no files knows nothing of a directory, good or bad: then nothing is settled. */
+    private static void fail(LogDirectory directory, String what, IOException cause) {
+        if (cause instanceof TooManyOpenFilesException) {
+            throw new UncheckedIOException(cause);
+        }
+        directory.fail(what, cause);
+    }
+
+    private long since(LogDirectory directory) {
+        return image.directorySince(nodeId, id(directory));
+    }
+
+    private static UUID id(LogDirectory directory) {
+        return directory.identity().directoryId();
+    }
+
+    private static boolean isMetadata(LogId log) {
+        return log.topicId().equals(PartitionId.METADATA.topicId());
+    }
+
+    // ---- what metadata does not want here
+
+    private void removeUnwanted(LogDirectory directory) {
+        for (LogId found : directory.logs()) {
+            TopicInfo topic = image.topic(found.topicId());
+            if (isMetadata(found)) {
+                continue;
+            }
+            if (image.isDeleted(found.topicId())) {
+                deleteIfThereIsRoom(directory, found, "its topic was deleted while this broker was away");
+            } else if (topic == null || found.partition() >= topic.partitions()) {
+                setAside(directory, found, "it is unknown to the cluster's metadata");
+            } else if (topic.assignments().get(found.partition()).isHostedBy(nodeId)) {
+                continue;
+            } else if (mayHaveKnownMore) {
+                // It may have moved here, and the others have deleted theirs, in records that the cluster has lost.
+                setAside(directory, found, "its partition lives on other brokers, as far as the cluster still knows");
+            } else {
+                deleteIfThereIsRoom(directory, found, "its partition lives on other brokers");
+            }
+        }
+    }
+
+    /** A full disk is to keep no broker from starting. */
+    private static void deleteIfThereIsRoom(LogDirectory directory, LogId found, String why) {
+        try {
+            delete(directory, found, why);
+        } catch (UncheckedIOException e) {
+            if (!(e.getCause() instanceof NoSpaceException)) {
+                throw e;
+            }
+            LOG.warn("{} stays until the next start, though {}: {}", found.directoryName(), why, e.getMessage());
+        }
+    }
+
+    /** @throws UncheckedIOException when it is where it was, because no files can be opened */
+    public static void setAside(LogDirectory directory, LogId found, String why) {
+        try {
+            directory.setAside(found, why);
+        } catch (IOException e) {
+            fail(directory, found.directoryName() + " cannot be set aside", e);
+        }
+    }
+
+    /** @throws UncheckedIOException when that has not come to its end, because no files can be opened or there is no room */
+    static void delete(LogDirectory directory, LogId logId, String why) {
+        try {
+            directory.delete(logId);
+            LOG.info("{} deleted: {}", logId.directoryName(), why);
+        } catch (ShortageException e) {
+            throw new UncheckedIOException(e);
+        } catch (IOException e) {
+            LOG.error("{} was to be deleted and is not: {}", logId.directoryName(), why, e);
+        }
+    }
+
+    // ---- what was away
+
+    private void forgetIfMuchIsHidden(LogDirectory directory, long lastSince) {
+        // One may have failed since this broker has registered with it.
+        boolean areAllHere = directories.workingIds().containsAll(image.directories(nodeId));
+        if (areAllHere && image.showsAllSinceLeft(nodeId, id(directory), lastSince)) {
+            return;
+        }
+        int count = 0;
+        for (LogId log : directory.logs()) {
+            try {
+                if (isMetadata(log)) {
+                    continue;
+                } else if (!wasAlone(directory, lastSince, log)) {
+                    count++;
+                    directory.setForgetful(log);
+                } else if (hasGoneOnElsewhere(directory, lastSince, log)) {
+                    forgetVotes(directory, log);
+                }
+            } catch (IOException e) {
+                fail(directory, "it cannot be noted that " + log.directoryName() + " may be out of date", e);
+                return;
+            }
+        }
+        if (count > 0) {
+            LOG.warn(
+                    "What the {} replicas in {} have done meanwhile in other directories is unknown: they do not vote until their"
+                            + " groups have taken them in anew, which leaders see to by themselves",
+                    count,
+                    directory.path());
+        }
+    }
+
+    /**
+     * Whether the replica here was the only one when its directory left, or is again, and nobody was asked to join it before that. Who was asked
+     * later cannot have joined: nobody else could lead, and nobody else has what this log holds.
+     */
+    private boolean wasAlone(LogDirectory directory, long lastSince, LogId log) {
+        Assignment.Reached reached = assignment(log).reached();
+        return reached.replicas().equals(List.of(nodeId)) && inUseUntil(directory, lastSince) <= reached.until();
+    }
+
+    private long inUseUntil(LogDirectory directory, long lastSince) {
+        return image.directoryInUseUntil(nodeId, id(directory), lastSince);
+    }
+
+    /**
+     * Whether the only replica of a partition has gone on with another log, in a directory that is not here. Mostly it has not: it is not made
+     * anew, so nobody else has what this log holds. Otherwise metadata has been told since this directory left
+     * ({@link OpeningOwner#noteGoingOn}), or there were other replicas until after that. If the only metadata is in the directory that is away,
+     * nothing tells.
+     */
+    private boolean hasGoneOnElsewhere(LogDirectory directory, long lastSince, LogId log) throws IOException {
+        UUID source = LogMove.movedFrom(directory, log);
+        if (source != null && !directories.workingIds().contains(source)) {
+            // This directory left before the move was over, so the replica stayed where it was.
+            return true;
+        }
+        return assignment(log).reached().offset() > inUseUntil(directory, lastSince);
+    }
+
+    /**
+     * Has the only replica not lead with an old log, which is kept for {@code partition recover}. To mark it as forgetful would not do: what an
+     * only replica has lost is lost, and it leads with the rest.
+     */
+    private static void forgetVotes(LogDirectory directory, LogId log) throws IOException {
+        HardStateJournal journal = directory.journal();
+        if (journal == null) {
+            throw new NoSpaceException("the disk is full", null);
+        }
+        journal.prepare(log.group(), new HardState(journal.load(log.group()).term(), FORGOTTEN));
+    }
+
+    private Assignment assignment(LogId log) {
+        return image.topic(log.topicId()).assignments().get(log.partition());
+    }
+
+    // ---- copies
+
+    /**
+     * A log as it is found in one directory.
+     *
+     * @param origin the directory that it was copied from, if a move was under way, or null
+     */
+    private record Copy(LogDirectory directory, boolean forgetful, UUID origin) {}
+
+    private void keepOneCopy(LogId log) {
+        List<Copy> copies = directories
+                .working()
+                .filter(directory -> directory.contains(log))
+                .map(directory -> look(directory, log))
+                .filter(Objects::nonNull)
+                .toList();
+        if (copies.size() < 2 || isMetadata(log)) {
+            return;
+        }
+        Copy newest = copies.stream()
+                .max(Comparator.comparing((Copy copy) -> !copy.forgetful())
+                        .thenComparing(this::leftBefore)
+                        .thenComparing(copy -> !isMereCopy(copy, copies)))
+                .orElseThrow();
+        for (Copy other : copies) {
+            String why = "the replica is in " + newest.directory().path() + " now";
+            if (other != newest && isMereCopy(other, copies)) {
+                delete(other.directory(), log, why);
+            }
+            // Also what could not be deleted: if that fails too, the directory has failed, and nobody opens it there.
+            if (other != newest && other.directory().contains(log)) {
+                setAside(other.directory(), log, why);
+            }
+        }
+    }
+
+    /** Looks at a log; null if its directory fails. */
+    private static Copy look(LogDirectory directory, LogId log) {
+        try {
+            return new Copy(directory, isForgetful(directory, log), LogMove.movedFrom(directory, log));
+        } catch (IOException e) {
+            fail(directory, log.directoryName() + " cannot be looked at", e);
+            return null;
+        }
+    }
+
+    /** When the directory left, which makes what is in it old; what never left is newer than all. */
+    private long leftBefore(Copy copy) {
+        LogDirectory directory = copy.directory();
+        return returned.containsKey(directory) ? image.directoryLeftBefore(nodeId, id(directory)) : Long.MAX_VALUE;
+    }
+
+    /** Whether the replica of a log does not remember what it has promised, as far as its directory can tell now. */
+    static boolean isForgetful(LogDirectory directory, LogId log) throws IOException {
+        HardStateJournal journal = directory.journal();
+        return directory.isForgetful(log)
+                || journal != null && journal.load(log.group()).votedFor() == FORGOTTEN;
+    }
+
+    /** Whether a move was under way and had not come about: what was copied counts. */
+    private static boolean isMereCopy(Copy copy, List<Copy> copies) {
+        return copies.stream().anyMatch(other -> id(other.directory()).equals(copy.origin()));
+    }
+}

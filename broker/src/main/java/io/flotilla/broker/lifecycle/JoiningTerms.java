@@ -1,0 +1,55 @@
+package io.flotilla.broker.lifecycle;
+
+import io.flotilla.log.model.Losses;
+import io.flotilla.raft.host.RaftGroup;
+import io.flotilla.raft.host.RaftGroup.FirstElection;
+import io.flotilla.raft.quorum.Configuration;
+import java.util.Collection;
+
+/**
+ * How a replica takes part in its group when its log is opened.
+ *
+ * @param members what it takes for its group if it has no data
+ * @param alone whether no other broker has a replica, or is to have one: then nobody can give this one what it has lost, and nobody counts
+ *     on it. Metadata says so; a log that has lost its end may know nothing of the others. Of the metadata itself the broker's properties say
+ *     so, which may be older than the group: there the log's own note counts too ({@link io.flotilla.log.dir.LogDirectory#setShared}).
+ * @param acceptsLosses whether somebody has said that it is to go on without what is damaged, whoever else may have it
+ * @param options how the group is to run
+ */
+record JoiningTerms(Configuration members, boolean alone, boolean acceptsLosses, RaftGroup.Options options) {
+    JoiningTerms(Configuration members, boolean alone, RaftGroup.Options options) {
+        this(members, alone, false, options);
+    }
+
+    /** Of the cluster metadata, with these voters if there is no log yet; none where they are to be learnt from a leader. */
+    static JoiningTerms ofMetadata(int nodeId, Collection<Integer> voters) {
+        FirstElection first = voters.size() == 1 ? FirstElection.STAND : FirstElection.AS_ALWAYS;
+        Configuration initial = voters.isEmpty()
+                ? Configuration.NONE
+                : Configuration.of(voters.stream().mapToInt(Integer::intValue).toArray());
+        boolean alone = voters.size() == 1 && voters.contains(nodeId);
+        return new JoiningTerms(initial, alone, new RaftGroup.Options(true, true, first));
+    }
+
+    /** The same for one that may have been in the group before, and remembers nothing of it. */
+    JoiningTerms knowingNobody() {
+        return new JoiningTerms(Configuration.NONE, alone, acceptsLosses, options);
+    }
+
+    /** The same, with leave to go on without what is damaged. */
+    JoiningTerms acceptingLosses() {
+        return new JoiningTerms(members, alone, true, options);
+    }
+
+    /**
+     * What is done about entries that its log has lost.
+     *
+     * @param isShared whether the log itself knows of others
+     */
+    Losses losses(boolean isShared) {
+        if (acceptsLosses) {
+            return Losses.ACCEPTED;
+        }
+        return alone && !isShared ? Losses.REFUSED : Losses.FETCHED;
+    }
+}

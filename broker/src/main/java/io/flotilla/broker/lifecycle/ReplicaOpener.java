@@ -1,0 +1,310 @@
+package io.flotilla.broker.lifecycle;
+
+import static io.flotilla.raft.core.HardState.FORGOTTEN;
+
+import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.membership.Assignments;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PeerCopies;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaStorage;
+import io.flotilla.broker.replica.Rules;
+import io.flotilla.broker.replica.Shard;
+import io.flotilla.broker.replica.Shards;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.Losses;
+import io.flotilla.log.model.Remains;
+import io.flotilla.raft.core.ConfigurationAt;
+import io.flotilla.raft.core.DurableState;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.RaftOptions;
+import io.flotilla.raft.core.TermStart;
+import io.flotilla.raft.host.GroupId;
+import io.flotilla.raft.host.RaftGroup;
+import io.flotilla.raft.message.ConfigurationCodec;
+import io.flotilla.raft.quorum.Configuration;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes a running replica of what is on disk: opens the log off the loop, then joins the group on it. Any thread. */
+public final class ReplicaOpener {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaOpener.class);
+
+    /** Most idempotent producers one partition remembers. */
+    private static final int MAX_PRODUCER_IDS = 100_000;
+
+    /** Committed batches each partition keeps in memory for consumers at its end, in bytes. */
+    private static final int TAIL_CACHE_BYTES = 64 << 10;
+
+    /** Appends, and their bytes, sent to one follower of one partition and not acknowledged yet. */
+    private static final int MAX_INFLIGHT_APPENDS = 64;
+
+    private static final long MAX_INFLIGHT_BYTES = 4L << 20;
+
+    /** Bytes one partition takes while a majority of its replicas, or the leader's disk, does not keep up. */
+    private static final long MAX_UNSETTLED_BYTES = 64L << 20;
+
+    /** Spreads numbers that are near each other (Knuth's multiplicative hashing). */
+    private static final int GOLDEN_RATIO = 0x9E3779B9;
+
+    private final int nodeId;
+    private final long leaseMs;
+    private final Shards shards;
+    private final Environment environment;
+    private final Assignments assignments;
+    private final Rules rules;
+    private final PeerCopies peers;
+    private final OpeningProgress progress = new OpeningProgress();
+
+    /**
+     * @param nodeId of this broker
+     * @param leaseMs {@code raft.lease.ms}
+     */
+    public ReplicaOpener(
+            int nodeId,
+            long leaseMs,
+            Shards shards,
+            Environment environment,
+            Assignments assignments,
+            PeerCopies peers,
+            Rules rules) {
+        this.nodeId = nodeId;
+        this.leaseMs = leaseMs;
+        this.shards = shards;
+        this.environment = environment;
+        this.assignments = assignments;
+        this.rules = rules;
+        this.peers = peers;
+    }
+
+    /** The files of a replica cannot be trusted; they are left as they are. */
+    static final class DamagedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedException(String damage) {
+            super(damage, null, false, false);
+        }
+    }
+
+    Assignments assignments() {
+        return assignments;
+    }
+
+    /** How far opening has come. */
+    OpeningProgress progress() {
+        return progress;
+    }
+
+    /**
+     * Opens one replica.
+     *
+     * @param owner asked about a log that cannot be opened for damage
+     * @return completes on the replica's loop; fails with {@link DamagedException} or what the disk said
+     */
+    CompletableFuture<Replica> open(
+            PartitionId id,
+            LogId logId,
+            LogDirectory directory,
+            JoiningTerms terms,
+            TopicConfig config,
+            List<ReplicaListener> listeners,
+            OpeningOwner owner) {
+        Shard shard = shards.shardOf(id);
+        Executor blocking = environment.scheduler().blocking();
+        progress.begin();
+        RepairBeforeOpening opening = new RepairBeforeOpening(
+                logId, directory, () -> openLog(logId, directory, terms, config), peers, blocking, shard.loop(), owner);
+        return new UnfinishedMove(logId, directory, blocking, shard.loop(), owner)
+                .finish()
+                .thenCompose(nothing -> opening.run())
+                .thenApplyAsync(
+                        opened -> {
+                            progress.recovered(opened.report());
+                            return join(id, logId, directory, shard, opened.log(), terms, config, listeners);
+                        },
+                        shard.loop())
+                .whenComplete((replica, failure) -> progress.end());
+    }
+
+    /** What a topic's configuration means for the log of one partition. */
+    LogConfig logConfig(TopicConfig config, PartitionId id) {
+        // Only closed segments are compacted.
+        long segmentMs =
+                config.compact() ? Math.min(config.segmentMs(), config.maxCompactionLagMs()) : config.segmentMs();
+        long jitter = Math.min(config.segmentJitterMs(), segmentMs - 1);
+        long earlier = jitter == 0 ? 0 : Integer.toUnsignedLong(id.hashCode() * GOLDEN_RATIO) % (jitter + 1);
+        return new LogConfig(
+                config.segmentBytes(),
+                segmentMs - earlier,
+                config.indexIntervalBytes(),
+                config.fileDeleteDelayMs(),
+                config.writeCaching(),
+                config.producerIdExpirationMs(),
+                MAX_PRODUCER_IDS,
+                TAIL_CACHE_BYTES);
+    }
+
+    private OpenResult openLog(LogId logId, LogDirectory directory, JoiningTerms terms, TopicConfig config) {
+        try {
+            Losses losses = terms.losses(directory.isShared(logId));
+            boolean isMetadata = logId.equals(LogDirectories.METADATA);
+            if (isMetadata && losses == Losses.ACCEPTED && directory.contains(logId)) {
+                directory.setAside(logId, "the cluster metadata begins anew");
+            }
+            ByteBuf members = Unpooled.buffer();
+            ConfigurationCodec.write(members, directory.hasLost(logId) ? Configuration.NONE : terms.members());
+            OpenResult result = openLog(logId, directory, ByteBufUtil.getBytes(members), losses, config);
+            if (result instanceof OpenResult.Damaged damaged && damaged.canBeSetAside() && losses != Losses.REFUSED) {
+                // Nothing of it can be kept; what others know of it is fetched from them, and this replica remembers
+                // nothing.
+                directory.setAside(logId, "nothing of it can be kept, so it is made anew");
+                result = openLog(logId, directory, ByteBufUtil.getBytes(members), losses, config);
+            }
+            return isMetadata && result instanceof OpenResult.Damaged damaged ? ofMetadata(damaged, losses) : result;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * No part of the cluster metadata is of use alone: what was deleted, moved or set later would come back as it was. Where nobody else has it,
+     * it begins anew from what is on the disks.
+     */
+    private static OpenResult ofMetadata(OpenResult.Damaged damaged, Losses losses) {
+        boolean isElsewhere = losses != Losses.REFUSED;
+        return new OpenResult.Damaged(
+                damaged.damage(),
+                isElsewhere ? damaged.spot() : null,
+                isElsewhere || damaged.remains() == null ? null : Remains.withoutBeginning(0));
+    }
+
+    private OpenResult openLog(LogId logId, LogDirectory directory, byte[] members, Losses losses, TopicConfig config)
+            throws IOException {
+        LogConfig logConfig = logConfig(config, new PartitionId(logId.topicId(), logId.partition()));
+        long now = environment.clock().millis();
+        if (logId.equals(LogDirectories.METADATA) && losses == Losses.REFUSED) {
+            // All of it is read at the start, and nobody else can help where it is damaged: better to know that
+            // before anybody goes by it.
+            return directory.openCheckedLog(logId, members, logConfig, now);
+        }
+        return directory.openLog(logId, members, logConfig, now, losses);
+    }
+
+    private Replica join(
+            PartitionId id,
+            LogId logId,
+            LogDirectory directory,
+            Shard shard,
+            PartitionLog log,
+            JoiningTerms terms,
+            TopicConfig config,
+            List<ReplicaListener> listeners) {
+        HardState promised = directory.journal().load(logId.group());
+        if (terms.alone()
+                && promised.votedFor() == FORGOTTEN
+                && log.lastIndex() > 0
+                && !id.equals(PartitionId.METADATA)) {
+            reportOldLog(logId, directory);
+        }
+        Replica replica = new Replica(
+                id, logId.directoryName(), shard, log, directory, config, assignments, peers, rules.serving());
+        ReplicaStorage storage = new ReplicaStorage(
+                nodeId, log, directory.journal(), shard, replica::stop, replica::replaced, replica::damaged);
+        RaftCore core = new RaftCore(
+                new RaftOptions(
+                        nodeId,
+                        Shard.ELECTION_TICKS,
+                        MAX_INFLIGHT_APPENDS,
+                        MAX_INFLIGHT_BYTES,
+                        MAX_UNSETTLED_BYTES,
+                        leaseMs * 1_000_000L),
+                durableState(log, promised, isForgetful(log, terms.alone())),
+                environment.random().newGenerator(),
+                rules.raft());
+        RaftGroup group = shard.host()
+                .open(
+                        new GroupId(id.topicId(), id.partition()),
+                        core,
+                        storage,
+                        replica.groupListener(),
+                        terms.options());
+        shard.add(replica);
+        replica.start(group, storage, listeners);
+        group.start();
+        return replica;
+    }
+
+    /** See {@link FoundLogs}. */
+    private static void reportOldLog(LogId logId, LogDirectory directory) {
+        LOG.error(
+                "{}: the only replica does not lead, for its log in {} is old: the partition has gone on on another disk, or in another log"
+                        + " directory, that this broker had meanwhile. Bring that back and restart this broker. Only if it is lost for good:"
+                        + " bin/flotilla partition recover --unsafe --yes {}",
+                logId.directoryName(),
+                directory.path(),
+                logId.directoryName());
+    }
+
+    /** Whether the log lost what others may count on; who is a group of its own has nobody to disappoint. */
+    private boolean isForgetful(PartitionLog log, boolean alone) {
+        if (log.isForgetful() && alone && !log.isShared() && isOnlyVoter(log)) {
+            LOG.warn(
+                    "{}: this is the only replica: what it has lost is lost",
+                    log.id().directoryName());
+            return false;
+        }
+        return log.isForgetful();
+    }
+
+    private boolean isOnlyVoter(PartitionLog log) {
+        List<io.flotilla.log.model.Configuration> configurations = log.configurations();
+        byte[] newest = configurations.get(configurations.size() - 1).bytes();
+        Configuration members = ConfigurationCodec.read(Unpooled.wrappedBuffer(newest));
+        return members.allVoters().size() == 1 && members.isVoter(nodeId);
+    }
+
+    private static DurableState durableState(PartitionLog log, HardState found, boolean lostEntries) {
+        HardState state = found;
+        if (found.term() < log.lastTerm()) {
+            // Entries of a term can outlive the journal's word for it; who was voted for in it is then unknown, but its
+            // leader was elected by others, who remember (Raft section 5.2).
+            int vote = found.votedFor() == FORGOTTEN ? FORGOTTEN : HardState.NOBODY;
+            state = new HardState(log.lastTerm(), vote);
+        }
+        List<ConfigurationAt> configurations = log.configurations().stream()
+                .map(at -> new ConfigurationAt(at.index(), ConfigurationCodec.read(Unpooled.wrappedBuffer(at.bytes()))))
+                .toList();
+        // A log without entries that knows nobody was begun by a replica that may have had another one before.
+        boolean isBegunAnew = log.lastIndex() == 0
+                && configurations.get(configurations.size() - 1).configuration().equals(Configuration.NONE);
+        long base = log.firstIndex() - 1;
+        return new DurableState(
+                new io.flotilla.raft.core.HardState(state.term(), state.votedFor()),
+                base,
+                log.termAt(base),
+                log.termStarts().stream()
+                        .filter(start -> start.index() > base)
+                        .map(start -> new TermStart(start.term(), start.index()))
+                        .toList(),
+                log.lastIndex(),
+                log.committedIndex(),
+                configurations,
+                lostEntries || isBegunAnew,
+                log.isIncomplete());
+    }
+}

@@ -1,0 +1,140 @@
+package io.flotilla.broker.lifecycle;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.model.LogId;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicas wanted on this broker, each from the moment it is wanted until it is gone, and the places that are being cleared
+ * for others of the same name. Used on one loop, except {@link #open}, which any thread may look at.
+ */
+final class ReplicaSlots {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSlots.class);
+    private static final long RETRY_MS = 1_000;
+
+    /**
+     * A replica wanted here.
+     *
+     * @param wanted false once nobody waits for it any more
+     */
+    record Slot(LogId logId, LogDirectory directory, AtomicBoolean wanted, CompletableFuture<Replica> opened) {}
+
+    private final EventLoop loop;
+    private final Scheduler scheduler;
+    private final Map<PartitionId, Slot> slots = new LinkedHashMap<>();
+    private final Map<PartitionId, Replica> open = new ConcurrentHashMap<>();
+
+    /** Replicas on their way out, by directory: another topic of the same name waits for its place. */
+    private final Map<String, CompletableFuture<Void>> removals = new LinkedHashMap<>();
+
+    ReplicaSlots(EventLoop loop, Scheduler scheduler) {
+        this.loop = loop;
+        this.scheduler = scheduler;
+    }
+
+    /** Those that are open now. */
+    Map<PartitionId, Replica> open() {
+        return open;
+    }
+
+    Slot get(PartitionId id) {
+        return slots.get(id);
+    }
+
+    boolean contains(PartitionId id) {
+        return slots.containsKey(id);
+    }
+
+    void put(PartitionId id, Slot slot) {
+        slots.put(id, slot);
+    }
+
+    void remove(PartitionId id) {
+        slots.remove(id);
+    }
+
+    /** All slots as they are now; they may be changed meanwhile. */
+    List<Map.Entry<PartitionId, Slot>> all() {
+        return List.copyOf(slots.entrySet());
+    }
+
+    /** Completes once nothing of another topic's is in the way of this log. */
+    CompletableFuture<Void> free(LogId logId) {
+        return removals.getOrDefault(logId.directoryName(), CompletableFuture.completedFuture(null));
+    }
+
+    /** How a replica is closed, on its loop. */
+    interface Closing extends Function<Replica, CompletableFuture<Void>> {}
+
+    /**
+     * Closes a replica and has its files put away; another log of this name waits until the place is free.
+     *
+     * @param putAway blocks; throws {@link UncheckedIOException} where no files can be opened now, or there is no room
+     */
+    void vacate(PartitionId id, Slot slot, Closing closing, Runnable putAway) {
+        String name = slot.logId().directoryName();
+        CompletableFuture<Void> over = close(id, slot, closing, scheduler.blocking())
+                .thenCompose(nothing -> inBackground(putAway))
+                .exceptionally(failure -> {
+                    LOG.error("{} stays where it is: {}", name, failure.toString());
+                    return null;
+                });
+        removals.put(name, over);
+        over.thenRunAsync(() -> removals.remove(name, over), loop);
+    }
+
+    /** Runs what puts files away, again and again as long as it cannot: what stays would be in the way of others. */
+    private CompletableFuture<Void> inBackground(Runnable putAway) {
+        return Retry.run(
+                loop,
+                RETRY_MS,
+                () -> CompletableFuture.runAsync(putAway, scheduler.blocking()),
+                failure -> failure.getCause() instanceof UncheckedIOException);
+    }
+
+    /** Closes a replica; completes when it is closed, also if it was never open. */
+    CompletableFuture<Void> close(PartitionId id, Slot slot) {
+        return close(id, slot, Replica::close, scheduler.blocking());
+    }
+
+    private CompletableFuture<Void> close(PartitionId id, Slot slot, Closing closing, Executor executor) {
+        slot.wanted().set(false);
+        return slot.opened()
+                .thenComposeAsync(replica -> close(id, replica, closing), executor)
+                .handle((nothing, failure) -> null);
+    }
+
+    private CompletableFuture<Void> close(PartitionId id, Replica replica, Closing closing) {
+        open.remove(id, replica);
+        return CompletableFuture.supplyAsync(() -> closing.apply(replica), replica.loop())
+                .thenCompose(Function.identity())
+                .whenComplete((nothing, failure) -> {
+                    if (failure != null) {
+                        LOG.error("{} could not be closed in good order", replica.name(), failure);
+                    }
+                });
+    }
+
+    /** Closes all replicas and completes once their logs are closed. */
+    CompletableFuture<Void> closeAll() {
+        List<CompletableFuture<Void>> closed = new ArrayList<>();
+        slots.forEach((id, slot) -> closed.add(close(id, slot, Replica::close, loop)));
+        slots.clear();
+        return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
+    }
+}

@@ -1,0 +1,190 @@
+package io.flotilla.broker.maintenance;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Processors;
+import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metrics.Counter;
+import io.flotilla.broker.replica.PeerCopies;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RangeChecksumRequest;
+import io.flotilla.wire.message.RangeChecksumResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads what lies on disks before a user does. Of each partition led here, range by range, all replicas compute the checksum
+ * of the committed entries: whoever reads damage repairs it, and replicas that differ although each is sound in itself are
+ * reported, for no disk does that. One range is under way at a time, and pauses keep the rate. A partition is read as far as it was
+ * committed when its turn came, for it may grow faster than it is read. On one loop.
+ */
+public final class Scrubber {
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+    private static final int RANGE_BYTES = 4 << 20;
+    private static final long MOST_FIRST_DELAY_MS = 600_000;
+    private static final long MS_PER_SECOND = 1_000;
+    /** After which what could not be read is read again. */
+    private static final long RETRY_MS = 2_000;
+
+    /** Pauses are so many times as long where processors are busy: clients come first, but a pass must come to an end. */
+    private static final int SLOWER_WHEN_BUSY = 4;
+
+    private final EventLoop loop;
+    private final Scheduler scheduler;
+    private final Replicas replicas;
+    private final PeerCopies peers;
+    private final long intervalMs;
+    private final long bytesPerSecond;
+    private final Counter scrubbedBytes;
+    private final Counter differences;
+    private final Deque<Replica> left = new ArrayDeque<>();
+
+    /** The index up to which the partition is read whose turn it is. */
+    private long endIndex;
+
+    /**
+     * @param scheduler where checksums are computed, and how busy that is
+     * @param intervalMs time between two passes; 0 for none
+     * @param scrubbedBytes counts what was read of the replicas here
+     * @param differences counts ranges that differ between sound replicas
+     */
+    public Scrubber(
+            EventLoop loop,
+            Scheduler scheduler,
+            Replicas replicas,
+            PeerCopies peers,
+            long intervalMs,
+            long bytesPerSecond,
+            Counter scrubbedBytes,
+            Counter differences) {
+        this.loop = loop;
+        this.scheduler = scheduler;
+        this.replicas = replicas;
+        this.peers = peers;
+        this.intervalMs = intervalMs;
+        this.bytesPerSecond = bytesPerSecond;
+        this.scrubbedBytes = scrubbedBytes;
+        this.differences = differences;
+    }
+
+    /** Begins, after a while. */
+    public void start() {
+        if (intervalMs > 0) {
+            loop.schedule(this::pass, Math.min(intervalMs, MOST_FIRST_DELAY_MS));
+        }
+    }
+
+    private void pass() {
+        left.addAll(replicas.all());
+        next();
+    }
+
+    private void next() {
+        Replica replica = left.poll();
+        while (replica != null && !replica.isLeading()) {
+            replica = left.poll();
+        }
+        if (replica == null) {
+            loop.schedule(this::pass, intervalMs);
+        } else {
+            endIndex = Long.MAX_VALUE;
+            scrub(replica, 0);
+        }
+    }
+
+    private void scrub(Replica replica, long firstIndex) {
+        RangeChecksumRequest range = request(replica, firstIndex, -1);
+        List<Integer> members = new ArrayList<>();
+        CompletableFuture.supplyAsync(
+                        () -> {
+                            replica.group().core().configuration().members().forEach(members::add);
+                            return RangeChecksums.of(replica, range, scheduler.blocking());
+                        },
+                        replica.loop())
+                .thenCompose(computed -> computed)
+                .whenCompleteAsync((here, failure) -> compare(replica, members, here, failure), loop);
+    }
+
+    private static RangeChecksumRequest request(Replica replica, long firstIndex, long lastIndex) {
+        return RangeChecksumRequest.builder()
+                .topicId(replica.id().topicId())
+                .partition(replica.id().partition())
+                .firstIndex(firstIndex)
+                .lastIndex(lastIndex)
+                .maxBytes(RANGE_BYTES)
+                .build();
+    }
+
+    private void compare(Replica replica, List<Integer> members, RangeChecksumResponse here, Throwable failure) {
+        if (failure == null && here.errorCode() == ErrorCode.REPLICA_NOT_AVAILABLE.code()) {
+            loop.schedule(() -> goOn(replica, here.firstIndex()), RETRY_MS);
+            return;
+        }
+        boolean damaged = failure != null || here.errorCode() != ErrorCode.NONE.code();
+        if (damaged || here.lastIndex() < here.firstIndex()) {
+            // Damage makes another replica lead, and its broker goes on.
+            next();
+            return;
+        }
+        endIndex = Math.min(endIndex, here.commitIndex());
+        scrubbedBytes.add(here.bytes());
+        Map<Integer, CompletableFuture<RangeChecksumResponse>> answers = new TreeMap<>();
+        for (int member : members) {
+            if (peers.others().contains(member)) {
+                answers.put(member, peers.checksum(member, request(replica, here.firstIndex(), here.lastIndex())));
+            }
+        }
+        CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .whenCompleteAsync(
+                        (all, unanswered) -> {
+                            answers.forEach((member, answer) -> judge(replica, here, member, answer));
+                            loop.schedule(() -> goOn(replica, here.lastIndex() + 1), pauseMs(here.bytes()));
+                        },
+                        loop);
+    }
+
+    private long pauseMs(long bytes) {
+        int times = scheduler.processors() == Processors.FREE ? 1 : SLOWER_WHEN_BUSY;
+        return Math.max(1, times * bytes * MS_PER_SECOND / bytesPerSecond);
+    }
+
+    private void goOn(Replica replica, long index) {
+        if (index <= endIndex && replica.isLeading()) {
+            scrub(replica, index);
+        } else {
+            next();
+        }
+    }
+
+    private void judge(
+            Replica replica, RangeChecksumResponse here, int member, CompletableFuture<RangeChecksumResponse> answer) {
+        RangeChecksumResponse there = answer.isCompletedExceptionally() ? null : answer.join();
+        if (there == null || there.errorCode() == ErrorCode.NOT_LEADER_OR_FOLLOWER.code()) {
+            return;
+        }
+        if (there.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()) {
+            LOG.warn("{}: broker {} has found damage: {}", replica.name(), member, there.errorMessage());
+        } else if (there.errorCode() == ErrorCode.NONE.code()
+                // Where compaction has been, on either, the same records may stand in other bytes.
+                && here.firstIndex() > Math.max(here.alteredIndex(), there.alteredIndex())
+                && (there.checksum() != here.checksum() || there.bytes() != here.bytes())) {
+            differences.increment();
+            LOG.error(
+                    "{}: offsets {} to {} are not the same here and on broker {}, though all checksums of batches are right:"
+                            + " please report this. To see which replicas agree: flotilla partition verify {}",
+                    replica.name(),
+                    here.firstOffset(),
+                    here.endOffset() - 1,
+                    member,
+                    replica.name());
+        }
+    }
+}

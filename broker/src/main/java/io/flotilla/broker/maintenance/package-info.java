@@ -1,0 +1,2 @@
+/** Background work on stored logs: compaction, and scrubbing for corruption. */
+package io.flotilla.broker.maintenance;

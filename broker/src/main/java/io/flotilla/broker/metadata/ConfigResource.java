@@ -1,0 +1,38 @@
+package io.flotilla.broker.metadata;
+
+/**
+ * What a configuration belongs to.
+ *
+ * @param type Kafka's number for the kind of resource
+ * @param name a topic's name; a broker's id, or empty for all brokers
+ */
+public record ConfigResource(byte type, String name) {
+    public static final byte TOPIC = 2;
+    public static final byte BROKER = 4;
+
+    /** Whether this is the configuration all brokers share. */
+    public boolean isAllBrokers() {
+        return type == BROKER && name.isEmpty();
+    }
+
+    /** The broker's id, or -1 when the name is not one. */
+    public int brokerId() {
+        try {
+            return Math.max(-1, Integer.parseInt(name));
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+
+    /** Why there is no configuration of anything but topics and brokers, in the words that users have for what they asked for. */
+    public String refusal() {
+        String plural =
+                switch (type) {
+                    case 8 -> "broker loggers";
+                    case 16 -> "client metrics";
+                    case 32 -> "groups";
+                    default -> "resources of type " + type;
+                };
+        return "Only topics and brokers can be configured, not " + plural;
+    }
+}

@@ -1,0 +1,2 @@
+/** Identifiers that all packages of the broker share. Depends on none of them. */
+package io.flotilla.broker.model;

@@ -1,0 +1,294 @@
+package io.flotilla.broker.peer;
+
+import io.flotilla.broker.env.Closed;
+import io.flotilla.broker.env.Connection;
+import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Network;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.FrameEncoder;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.MalformedMessageException;
+import io.flotilla.wire.message.PeerFrameRequest;
+import io.flotilla.wire.message.PeerHelloRequest;
+import io.flotilla.wire.message.PeerHelloResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The dialing end of a link to one other broker: dials, greets, carries frames and calls, and dials again. Its state lives on
+ * one loop; {@link #send}, {@link #pendingBytes}, {@link #call} and {@link #isUp} may be called from any thread.
+ */
+final class PeerLink implements ConnectionHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+    private static final long GREETING_MS = PeerReception.SILENCE_MS / 3;
+    private static final long MIN_PAUSE_MS = 50;
+    private static final long MAX_PAUSE_MS = 500;
+    /** More bytes waiting than this would only arrive too late to be of use, unless it is for a single frame that they are so many. */
+    static final long MAX_PENDING_BYTES = 64L << 20;
+    /**
+     * More than any broker sends. What clients may send is no measure: a frame between brokers carries whole batches, of several partitions
+     * and of the cluster metadata, and a link that refused one would break again each time it is sent.
+     */
+    static final int MAX_FRAME_BYTES = 1 << 30;
+
+    private final PeerIdentity identity;
+    private final int nodeId;
+    private final InetSocketAddress address;
+    /** The other broker in log lines: its node id and address. */
+    private final String name;
+
+    private final Network network;
+    private final EventLoop loop;
+    private final RandomGenerator random;
+    private final Peers.Listener listener;
+    private final PeerCalls calls;
+    /** In bytes. It may be one record, as large as clients may send, behind which others and heartbeats are to go on. */
+    private final AtomicInteger largestFrame = new AtomicInteger();
+
+    /** The connection while the link is up, else null. */
+    private volatile Connection up;
+
+    /** The connection, greeted or not; null while there is none. */
+    private Connection connection;
+
+    private long incarnation;
+    private long pauseMs = MIN_PAUSE_MS;
+    private EventLoop.Timer timer;
+    private boolean dialing;
+    private boolean stopped;
+    /** The link was up, broke, and the listener was not told of a refusal since. */
+    private boolean broken;
+
+    private String lastFailure = "";
+
+    PeerLink(
+            PeerIdentity identity,
+            int nodeId,
+            InetSocketAddress address,
+            Environment environment,
+            Peers.Listener listener) {
+        this.identity = identity;
+        this.nodeId = nodeId;
+        this.address = address;
+        this.name = "broker " + nodeId + " at " + address.getHostString() + ":" + address.getPort();
+        this.network = environment.network();
+        this.loop =
+                environment.scheduler().loop(nodeId % environment.scheduler().loops());
+        this.random = environment.random().newGenerator();
+        this.listener = listener;
+        this.calls = new PeerCalls(name, loop, environment.allocator());
+    }
+
+    /** A request frame to another broker; takes over the buffers in the request. */
+    static ByteBuf encode(ByteBufAllocator allocator, ApiMessage request, short version, int correlationId) {
+        return FrameEncoder.request(allocator, request, version, correlationId, null);
+    }
+
+    InetSocketAddress address() {
+        return address;
+    }
+
+    boolean isUp() {
+        return up != null;
+    }
+
+    /** Sends a frame, or returns false; takes over the payload in any case. */
+    boolean send(ByteBuf payload) {
+        Connection to = up;
+        if (to == null || to.pendingBytes() > Math.max(MAX_PENDING_BYTES, 2L * largestFrame.get())) {
+            payload.release();
+            return false;
+        }
+        if (payload.readableBytes() > largestFrame.get()) {
+            largestFrame.accumulateAndGet(payload.readableBytes(), Math::max);
+        }
+        ByteBuf frame;
+        try {
+            frame = encode(to.allocator(), new PeerFrameRequest(payload), (short) 0, 0);
+        } catch (OutOfMemoryError e) {
+            // Memory outside the heap is bounded; what the payload held of it is free again.
+            return false;
+        }
+        to.send(frame);
+        return true;
+    }
+
+    long pendingBytes() {
+        Connection to = up;
+        return to == null ? 0 : to.pendingBytes();
+    }
+
+    <R extends ApiMessage> CompletableFuture<R> call(ApiKey api, short version, ApiMessage request, long timeoutMs) {
+        return calls.start(() -> up, api, version, request, timeoutMs);
+    }
+
+    void start() {
+        loop.execute(this::dial);
+    }
+
+    void stop() {
+        loop.execute(() -> {
+            stopped = true;
+            cancelTimer();
+            // Told now: the end of the connection may come after a link to the broker's new address is up.
+            down("no longer wanted");
+            if (connection != null) {
+                connection.close();
+            }
+        });
+    }
+
+    /** The other broker greeted this one: it is there, so there is no point in waiting to dial it. */
+    void greeted(long incarnation) {
+        loop.execute(() -> {
+            if (up != null && this.incarnation != incarnation) {
+                // What this link leads to is a process before that one.
+                up.close();
+            } else if (connection == null && !dialing) {
+                cancelTimer();
+                dial();
+            }
+        });
+    }
+
+    @Override
+    public void opened(Connection opened) {
+        dialing = false;
+        connection = opened;
+        if (stopped) {
+            opened.close();
+        } else {
+            greet();
+        }
+    }
+
+    @Override
+    public void frame(Connection connection, ByteBuf frame) {
+        try {
+            calls.answered(frame);
+        } catch (MalformedMessageException e) {
+            LOG.warn("Closing the link to {}: a malformed response: {}", name, e.getMessage());
+            connection.close();
+        } finally {
+            frame.release();
+        }
+    }
+
+    @Override
+    public void closed(Connection was, Closed why) {
+        dialing = false;
+        connection = null;
+        cancelTimer();
+        calls.failAll(why.detail());
+        if (stopped) {
+            return;
+        }
+        if (down(why.detail())) {
+            dial();
+            return;
+        }
+        if (broken && why.cause() == Closed.Cause.REFUSED) {
+            broken = false;
+            LOG.info("The process of {} is gone: nothing listens there", name);
+            listener.disconnected(nodeId, true);
+        } else if (why.cause() != Closed.Cause.LOCAL) {
+            complain("No link to " + name + ": " + why.detail());
+        }
+        dialAfterPause();
+    }
+
+    /** The link is down if it was up, which is what this returns. */
+    private boolean down(String reason) {
+        boolean wasUp = up != null;
+        if (wasUp) {
+            up = null;
+            broken = true;
+            LOG.info("Link to {} is down: {}", name, reason);
+            listener.disconnected(nodeId, false);
+        }
+        return wasUp;
+    }
+
+    private void dial() {
+        if (!stopped) {
+            timer = null;
+            dialing = true;
+            network.connect(address, MAX_FRAME_BYTES, loop, this);
+        }
+    }
+
+    private void dialAfterPause() {
+        if (!stopped) {
+            // Half of the pause is left to chance, so that brokers that lost each other do not meet in step again.
+            timer = loop.schedule(this::dial, pauseMs / 2 + random.nextLong(pauseMs / 2 + 1));
+            pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
+        }
+    }
+
+    private void greet() {
+        Connection greeted = connection;
+        PeerHelloRequest hello = PeerHelloRequest.builder()
+                .clusterId(identity.clusterId().get())
+                .nodeId(identity.nodeId())
+                .incarnation(identity.incarnation())
+                .calledId(nodeId)
+                .build();
+        calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello, PeerReception.SILENCE_MS)
+                .whenComplete((answer, failure) -> {
+                    if (connection == greeted) {
+                        greetingEnded(answer, failure);
+                    }
+                });
+    }
+
+    private void greetingEnded(PeerHelloResponse answer, Throwable failure) {
+        if (failure != null) {
+            complain("Closing the link to " + name + ": no answer to a greeting");
+            connection.close();
+        } else if (answer.errorCode() != ErrorCode.NONE.code()) {
+            pauseMs = MAX_PAUSE_MS;
+            complain("Refused by " + name + ": " + answer.errorMessage());
+            listener.rejected(nodeId, answer.errorMessage());
+            connection.close();
+        } else {
+            timer = loop.schedule(this::greet, GREETING_MS);
+            if (up == null) {
+                established(answer.incarnation());
+            }
+        }
+    }
+
+    private void established(long incarnation) {
+        this.incarnation = incarnation;
+        up = connection;
+        broken = false;
+        pauseMs = MIN_PAUSE_MS;
+        lastFailure = "";
+        LOG.info("Link to {} is up", name);
+        listener.connected(nodeId, incarnation);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+
+    /** Logs a failure once, however often it repeats. */
+    private void complain(String failure) {
+        if (!failure.equals(lastFailure)) {
+            LOG.warn("{}", failure);
+            lastFailure = failure;
+        }
+    }
+}

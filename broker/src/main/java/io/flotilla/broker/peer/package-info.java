@@ -1,0 +1,2 @@
+/** Connections between brokers: the handshake, Raft traffic, and requests from one broker to another. */
+package io.flotilla.broker.peer;

@@ -1,0 +1,190 @@
+package io.flotilla.broker.replica;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.raft.host.GroupHost;
+import io.flotilla.raft.host.Outbox;
+import io.flotilla.raft.host.PeerTransport;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+
+/** The replicas of one event loop: their groups' host, and the loop's share of passing time. */
+public final class Shard {
+    /** One tick of a group's clock. */
+    static final int TICK_MS = 20;
+
+    /** A group without a leader stands for election after 10 to 20 ticks; its broker was found dead before that. */
+    public static final int ELECTION_TICKS = 10;
+
+    /** How often waiters' deadlines are looked at, and followers told of commits, where there are any. */
+    private static final int TICKS_PER_UPKEEP = 5;
+
+    /** Where there is nothing to do a tick comes as seldom: to wake up costs an idle broker more than what it does then. */
+    private static final int MOST_TICKS_AT_ONCE = 50;
+
+    /** How long entries that no commit waits for wait for more to go with them. */
+    private static final int GATHER_MS = 5;
+
+    private static final long LOG_UPKEEP_NANOS = 5_000_000_000L;
+
+    private final EventLoop loop;
+    private final Clock clock;
+    private final ByteBufAllocator allocator;
+    private final GroupHost host;
+    private final LeaderSink leaders;
+    private final LogThrottle logThrottle;
+    private final ProducerLimit producerLimit;
+    private final Set<Replica> replicas = new LinkedHashSet<>();
+    private final Set<Replica> waited = new LinkedHashSet<>();
+    private EventLoop.Timer timer;
+    private long ticks;
+    /** How many ticks pass when the timer next goes off. */
+    private int ticksAtOnce;
+
+    private long lastLogUpkeep;
+    private boolean stopped;
+
+    /** Told which leader a replica follows, on the shard's loop. */
+    interface LeaderSink {
+        /** @param leader node id, or -1 when the replica knows none */
+        void known(PartitionId partition, int leader, int term);
+    }
+
+    /**
+     * @param mostProducers idempotent producers that its logs may remember in all
+     * @param lost told that frames to a node were lost
+     */
+    Shard(
+            int nodeId,
+            EventLoop loop,
+            Clock clock,
+            ByteBufAllocator allocator,
+            PeerTransport transport,
+            LeaderSink leaders,
+            long mostProducers,
+            IntConsumer lost) {
+        this.loop = loop;
+        this.clock = clock;
+        this.allocator = allocator;
+        this.leaders = leaders;
+        this.logThrottle = new LogThrottle(clock);
+        this.producerLimit = new ProducerLimit(mostProducers, logThrottle);
+        this.host =
+                new GroupHost(nodeId, new Outbox(transport, loop, allocator, lost), loop, allocator, clock::nanoTime);
+    }
+
+    void start() {
+        loop.execute(() -> {
+            host.onBusy(this::hasWork);
+            host.onPostponed(this::sendSoon);
+            lastLogUpkeep = clock.nanoTime();
+            scheduleTick();
+        });
+    }
+
+    void stop() {
+        loop.execute(() -> {
+            stopped = true;
+            if (timer != null) {
+                timer.cancel();
+            }
+        });
+    }
+
+    public EventLoop loop() {
+        return loop;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    ByteBufAllocator allocator() {
+        return allocator;
+    }
+
+    /** For what is logged of replicas again and again, or because of other brokers. */
+    LogThrottle logThrottle() {
+        return logThrottle;
+    }
+
+    public GroupHost host() {
+        return host;
+    }
+
+    public void add(Replica replica) {
+        replicas.add(replica);
+    }
+
+    void remove(Replica replica) {
+        replicas.remove(replica);
+        waited.remove(replica);
+    }
+
+    /** Somebody waits on this replica: deadlines are to be watched. */
+    void hasWaiters(Replica replica) {
+        if (waited.add(replica)) {
+            hasWork();
+        }
+    }
+
+    void leaderKnown(Replica replica, int leader, int term) {
+        leaders.known(replica.id(), leader, term);
+    }
+
+    private void sendSoon() {
+        if (!stopped) {
+            loop.schedule(host::sendPostponed, GATHER_MS);
+        }
+    }
+
+    private void scheduleTick() {
+        if (!stopped) {
+            ticksAtOnce = ticksUntilWork();
+            timer = loop.schedule(this::tick, (long) ticksAtOnce * TICK_MS);
+        }
+    }
+
+    private int ticksUntilWork() {
+        int interval =
+                !host.isIdle() ? 1 : waited.isEmpty() && !host.owesNotices() ? MOST_TICKS_AT_ONCE : TICKS_PER_UPKEEP;
+        return interval - (int) (ticks % interval);
+    }
+
+    /** There may be work for an earlier tick than the one that was to come next. */
+    private void hasWork() {
+        if (!stopped && ticksUntilWork() < ticksAtOnce) {
+            timer.cancel();
+            scheduleTick();
+        }
+    }
+
+    private void tick() {
+        ticks += ticksAtOnce;
+        scheduleTick();
+        host.tick();
+        long now = clock.nanoTime();
+        if (ticks % TICKS_PER_UPKEEP == 0) {
+            host.sendCommitNotices();
+            // Who is told may wait anew, here or elsewhere.
+            List.copyOf(waited).forEach(replica -> {
+                if (!replica.expireWaiters(now)) {
+                    waited.remove(replica);
+                }
+            });
+        }
+        if (now - lastLogUpkeep >= LOG_UPKEEP_NANOS) {
+            lastLogUpkeep = now;
+            long millis = clock.millis();
+            List<PartitionLog> logs = replicas.stream().map(Replica::log).toList();
+            logs.forEach(log -> log.tick(millis));
+            producerLimit.enforce(logs, millis);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.flotilla.broker.request;
+
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.FrameEncoder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+
+/** One request that is being answered, and then its answer, waiting for the answers to earlier requests. */
+final class Exchange {
+    private final Route route;
+    private final short version;
+    private final int correlationId;
+    /** Null if it was not needed any more once the request had been read. */
+    private final ByteBuf frame;
+
+    private final int frameBytes;
+    private final long arrivedNanos;
+    /** Null until the request is answered. */
+    private Reply reply;
+
+    private long answeredNanos;
+
+    /** @param frame the request's, which has been read; released at once, or with the answer if it is needed until then */
+    Exchange(Route route, short version, int correlationId, ByteBuf frame, int frameBytes, long arrivedNanos) {
+        this.route = route;
+        this.version = version;
+        this.correlationId = correlationId;
+        this.frameBytes = frameBytes;
+        this.arrivedNanos = arrivedNanos;
+        if (route.keepsFrame()) {
+            this.frame = frame;
+        } else {
+            this.frame = null;
+            frame.release();
+        }
+    }
+
+    Route route() {
+        return route;
+    }
+
+    boolean isFetch() {
+        return route.api() == ApiKey.FETCH;
+    }
+
+    int frameBytes() {
+        return frameBytes;
+    }
+
+    /** How much memory the frame takes until the request is answered. */
+    int keptBytes() {
+        return frame == null ? 0 : frameBytes;
+    }
+
+    boolean answered() {
+        return reply != null;
+    }
+
+    void answer(Reply reply, long nowNanos) {
+        this.reply = reply;
+        this.answeredNanos = nowNanos;
+        if (frame != null) {
+            frame.release();
+        }
+    }
+
+    /** Null until the request is answered. */
+    Reply reply() {
+        return reply;
+    }
+
+    /** The response frame, or null when there is none to send. Counts the exchange; to be called once. */
+    ByteBuf encode(ByteBufAllocator allocator) {
+        ByteBuf response = null;
+        if (reply instanceof Reply.Message answer) {
+            response = FrameEncoder.response(allocator, answer.message(), version, correlationId);
+        } else if (reply instanceof Reply.Encoded answer) {
+            response = FrameEncoder.response(allocator, route.api(), answer.body(), version, correlationId);
+        }
+        route.metrics()
+                .answered(answeredNanos - arrivedNanos, frameBytes, response == null ? 0 : response.readableBytes());
+        return response;
+    }
+}

@@ -1,0 +1,191 @@
+package io.flotilla.broker.api.data;
+
+import static io.flotilla.broker.replica.TestCluster.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.NoLeaks;
+import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Batches;
+import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.request.TestClient;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** How long a fetch waits for records, and what ends the wait. */
+class WaitingFetchTest extends FetchFixture {
+    @Test
+    void waitsForARecordAndReturnsItWhenItIsCommitted() {
+        CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
+        cluster.loop.advance(400);
+        assertThat(answer).isNotDone();
+        cluster.produce(leader, Batches.of("a"));
+        assertThat(records(only(answer))).containsExactly("0:a");
+    }
+
+    @Test
+    void returnsWithNothingWhenTimeIsUp() {
+        CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
+        cluster.loop.advance(499);
+        assertThat(answer).isNotDone();
+        cluster.loop.advance(1);
+        assertThat(records(only(answer))).isEmpty();
+    }
+
+    @Test
+    void doesNotWaitForDaysHoweverLongTheConsumerWould() {
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic(TOPIC, from(0))).maxWaitMs(Integer.MAX_VALUE));
+        cluster.loop.advance(60_000);
+        assertThat(records(only(answer))).isEmpty();
+    }
+
+    @Test
+    void doesNotWaitWhenNotAllowedTo() {
+        assertThat(records(only(fetch(request(topic(TOPIC, from(0))).maxWaitMs(0)))))
+                .isEmpty();
+        assertThat(records(only(fetch(request(topic(TOPIC, from(0))).minBytes(0)))))
+                .isEmpty();
+    }
+
+    @Test
+    void waitsForAsManyBytesAsAskedForOverAllPartitions() {
+        cluster.createTopic("other", 1);
+        cluster.produce(leader, Batches.of("a"));
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic("other", from(0)), topic(TOPIC, from(0))).minBytes(2 * ONE_BATCH));
+        assertThat(answer).isNotDone();
+        cluster.produce(leader, Batches.of("b"));
+        assertThat(answer).isNotDone();
+        cluster.produce(leader, Batches.of("x".repeat(ONE_BATCH)));
+        assertThat(answer).isDone();
+        List<FetchResponse.Topic> topics = answer.join().responses();
+        assertThat(records(topics.get(0).partitions().get(0))).isEmpty();
+        assertThat(records(topics.get(1).partitions().get(0))).hasSize(3);
+    }
+
+    @Test
+    void doesNotWaitForWhatALimitKeepsOut() {
+        for (int i = 0; i < 3; i++) {
+            cluster.produce(leader, Batches.of("x".repeat(ONE_BATCH)));
+        }
+        int limit = 3 * ONE_BATCH; // not a sum of whole batches
+        FetchRequest.Partition.Builder partition = from(0).partitionMaxBytes(limit);
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic(TOPIC, partition)).minBytes(limit));
+        assertThat(records(only(answer))).hasSize(1);
+    }
+
+    @Test
+    void whatIsThereWhenTimeIsUpIsReturnedThoughItIsTooLittle() {
+        cluster.produce(leader, Batches.of("a"));
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic(TOPIC, from(0))).minBytes(MAX_BYTES));
+        assertThat(answer).isNotDone();
+        cluster.loop.advance(500);
+        assertThat(records(only(answer))).containsExactly("0:a");
+    }
+
+    @Test
+    void keepsNoRecordsWhileItWaitsForMore() {
+        cluster.produce(leader, Batches.of("x".repeat(10_000)));
+        cluster.stopAll();
+        cluster.startAll(); // They are in files only.
+        handler = handler(cluster.awaitLeader());
+        assertThat(records(fetchNow(from(0)))).hasSize(1);
+        long before = NoLeaks.inUse();
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic(TOPIC, from(0))).minBytes(MAX_BYTES));
+        assertThat(answer).isNotDone();
+        assertThat(NoLeaks.inUse()).isLessThan(before + 10_000);
+        cluster.loop.advance(500);
+        assertThat(records(only(answer))).hasSize(1);
+    }
+
+    @Test
+    void aCommitWhileAnotherPartitionIsReadIsNotMissed() {
+        TestLoop connection = new TestLoop();
+        TestClient elsewhere = new TestClient(cluster, connection);
+        cluster.createTopic("busy", 1);
+        int busyLeader = cluster.awaitLeader();
+        cluster.produce("busy", busyLeader, Batches.of("a"));
+
+        // The empty partition is looked at first; reading the other one takes a turn of its loop.
+        FetchRequest request = request(topic(TOPIC, from(0)), topic("busy", from(0)))
+                .minBytes(ONE_BATCH + 20)
+                .build();
+        CompletableFuture<FetchResponse> answer = elsewhere.start(handler, LATEST, request);
+        connection.run();
+        cluster.produce(leader, Batches.of("news"));
+        elsewhere.run();
+        assertThat(answer).isDone();
+    }
+
+    @Test
+    void waitsOnForAllPartitionsWhenWhatHasComeIsTooLittle() {
+        cluster.createTopic("two", 2);
+        CompletableFuture<FetchResponse> answer = fetch(request(topic("two", from(0), from(0).partition(1)))
+                .minBytes(400)
+                .maxWaitMs(60_000));
+        for (int partition : new int[] {0, 0, 1}) {
+            cluster.produceTo("two", partition, leader, Batches.of("x".repeat(50)));
+            client.run();
+            assertThat(answer).isNotDone();
+        }
+        cluster.produceTo("two", 1, leader, Batches.of("x"));
+        client.run();
+        assertThat(answer.join().responses().get(0).partitions())
+                .extracting(partition -> records(partition).size())
+                .containsExactly(2, 2);
+    }
+
+    @Test
+    void isWokenOnceThoughBothPartitionsHaveNewsAtOnce() {
+        cluster.createTopic("two", 2);
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic("two", from(0), from(0).partition(1))).maxWaitMs(60_000));
+        for (int broker = 1; broker <= 3; broker++) {
+            cluster.broker(broker).holdDisk();
+        }
+        for (int partition = 0; partition < 2; partition++) {
+            PartitionId id = new PartitionId(TestCluster.topicId("two"), partition);
+            ByteBuf batch = Batches.of("a");
+            cluster.loop.execute(
+                    () -> cluster.broker(leader).replicas().get(id).produce(batch, Long.MAX_VALUE / 2, result -> {}));
+        }
+        client.run();
+        assertThat(answer).isNotDone();
+        cluster.letCommit();
+        client.run();
+        assertThat(answer.join().responses().get(0).partitions())
+                .extracting(partition -> records(partition).size())
+                .containsExactly(1, 1);
+    }
+
+    @Test
+    void aReplicaThatFailsEndsTheWait() {
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic(TOPIC, from(0))).maxWaitMs(60_000));
+        assertThat(answer).isNotDone();
+        cluster.failReplica(leader);
+        assertError(only(answer), ErrorCode.KAFKA_STORAGE_ERROR);
+        assertError(fetchNow(from(0)), ErrorCode.KAFKA_STORAGE_ERROR);
+    }
+
+    @Test
+    void aDeletedTopicEndsTheWait() {
+        cluster.createTopic("brief", 1);
+        CompletableFuture<FetchResponse> answer =
+                fetch(request(topic("brief", from(0))).maxWaitMs(60_000));
+        assertThat(answer).isNotDone();
+        cluster.deleteTopic("brief");
+        client.run();
+        assertThat(answer).isDone();
+        assertThat(only(answer).errorCode()).isNotZero();
+    }
+}

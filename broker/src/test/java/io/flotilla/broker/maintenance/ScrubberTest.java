@@ -1,0 +1,57 @@
+package io.flotilla.broker.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.env.Processors;
+import io.flotilla.broker.replica.RecoveryFixture;
+import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How soon a scrub comes back to what it has read: a bit that flips behind it is found by the next pass. */
+class ScrubberTest extends RecoveryFixture {
+    private static final Path OLDEST = LOG.resolve("00000000000000000000.log");
+    private static final long INTERVAL_MS = 1_000;
+
+    /** So many seconds does a pass take, at the rate of a segment in each. */
+    private static final int SEGMENTS = 8;
+
+    private MemoryFileSystem files;
+    private byte[] sound;
+
+    /** Begins a pass, and damages a follower's oldest segment once that is read. */
+    private void flipBehindTheScrub(Processors processors) throws IOException {
+        fillSegments(SEGMENTS);
+        cluster.awaitEqualReplicas();
+        int leader = cluster.awaitLeader();
+        cluster.broker(leader).scrubber(INTERVAL_MS, SEGMENT_BYTES, processors).start();
+        cluster.loop.advance(INTERVAL_MS + 500);
+        files = cluster.broker(leader % 3 + 1).files;
+        sound = SmallFiles.read(files, OLDEST);
+        files.flip(OLDEST, SEGMENT_BYTES / 4, 1);
+    }
+
+    @Test
+    void aPassEndsThoughThePartitionGrowsFasterThanItIsRead() throws IOException {
+        flipBehindTheScrub(Processors.FREE);
+        for (int second = 0; second < SEGMENTS + 3; second++) {
+            fillSegments(2);
+            cluster.loop.advance(1_000);
+        }
+        assertThat(SmallFiles.read(files, OLDEST)).isEqualTo(sound);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FREE, 1", "SCARCE, 4", "EXHAUSTED, 4"})
+    void aPassTakesLongerWhereProcessorsAreBusy(Processors processors, int times) throws IOException {
+        flipBehindTheScrub(processors);
+        cluster.loop.advance(times * SEGMENTS * 1_000L);
+        assertThat(SmallFiles.read(files, OLDEST)).isNotEqualTo(sound);
+        cluster.loop.advance(3_000);
+        assertThat(SmallFiles.read(files, OLDEST)).isEqualTo(sound);
+    }
+}

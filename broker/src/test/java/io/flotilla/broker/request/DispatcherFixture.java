@@ -1,0 +1,79 @@
+package io.flotilla.broker.request;
+
+import io.flotilla.broker.NoLeaks;
+import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.HeartbeatRequest;
+import io.flotilla.wire.message.HeartbeatResponse;
+import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ProduceResponse;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A dispatcher with handlers that answer when a test says so, and connections to it. */
+public abstract class DispatcherFixture {
+    public static final int VERSION = 4;
+    public static final RequestLimits LIMITS = new RequestLimits(4, 10_000, 20_000);
+
+    @RegisterExtension
+    final NoLeaks noLeaks = new NoLeaks();
+
+    public final TestLoop loop = new TestLoop();
+    public final TestHandler<HeartbeatRequest, HeartbeatResponse> heartbeats =
+            new TestHandler<>(ApiKey.HEARTBEAT, false, error -> HeartbeatResponse.builder()
+                    .errorCode(error.code())
+                    .build());
+    public final TestHandler<FetchRequest, FetchResponse> fetches =
+            new TestHandler<>(ApiKey.FETCH, false, error -> FetchResponse.builder()
+                    .errorCode(error.code())
+                    .build());
+    public final TestHandler<ProduceRequest, ProduceResponse> produces =
+            new TestHandler<>(ApiKey.PRODUCE, false, error -> null);
+    final Metrics metrics = new Metrics();
+    public final Dispatcher dispatcher = new Dispatcher(
+            new HandlerTable(List.of(heartbeats, fetches, produces), loop, metrics), LIMITS, null, loop, metrics);
+    public final List<TestConnection> connections = new ArrayList<>();
+    public final TestConnection client = connect();
+
+    public TestConnection connect() {
+        TestConnection connection = new TestConnection(loop, dispatcher.client());
+        connections.add(connection);
+        return connection;
+    }
+
+    @AfterEach
+    void drop() {
+        connections.forEach(TestConnection::drop);
+        heartbeats.asked.forEach(asked -> asked.answer().complete(null));
+        produces.asked.forEach(asked -> asked.answer().complete(null));
+        loop.run();
+    }
+
+    public static HeartbeatRequest heartbeat(String group) {
+        return HeartbeatRequest.builder().groupId(group).build();
+    }
+
+    public static ProduceRequest produce(int bytes) {
+        ProduceRequest.Partition partition =
+                new ProduceRequest.Partition(0, Unpooled.buffer(bytes).writeZero(bytes));
+        ProduceRequest.Topic topic =
+                ProduceRequest.Topic.builder().partitionData(List.of(partition)).build();
+        return ProduceRequest.builder().topicData(List.of(topic)).build();
+    }
+
+    public static HeartbeatResponse answer(ErrorCode code) {
+        return HeartbeatResponse.builder().errorCode(code.code()).build();
+    }
+
+    public ErrorCode heartbeatResponse(int correlationId) {
+        var response = (HeartbeatResponse) client.response(ApiKey.HEARTBEAT, VERSION, correlationId);
+        return ErrorCode.of(response.errorCode());
+    }
+}

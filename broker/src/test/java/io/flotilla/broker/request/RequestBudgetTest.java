@@ -1,0 +1,35 @@
+package io.flotilla.broker.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RequestBudgetTest {
+    private final RequestBudget budget = new RequestBudget(10);
+    private final List<String> woken = new ArrayList<>();
+
+    /** Another thread may give the last bytes back just before somebody begins to wait for them. */
+    @Test
+    void nobodyWaitsForBytesThatAreThereAlready() {
+        budget.take(10);
+        budget.give(10);
+        budget.whenAvailable(() -> woken.add("a"));
+        assertThat(woken).containsExactly("a");
+    }
+
+    @Test
+    void whoUsesUpWhatIsLeftLeavesTheOthersWaitingForMore() {
+        budget.take(10);
+        budget.whenAvailable(() -> {
+            woken.add("a");
+            budget.take(10);
+        });
+        budget.whenAvailable(() -> woken.add("b"));
+        budget.give(1);
+        assertThat(woken).containsExactly("a");
+        budget.give(10);
+        assertThat(woken).containsExactly("a", "b");
+    }
+}
