@@ -19,7 +19,7 @@ response
     topic            string
     topicId          uuid
     partition        int32
-    state            int8            # see DescribeReplicasHandler: 0 unknown, 1 none here, 2 open, 3 stopped, 4 not opened
+    state            int8            # see ReplicaCodes: 0 unknown, 1 none here, 2 open, 3 stopped, 4 not opened
     problem          string?  = null # why it has stopped, cannot be opened, or takes no new records
     loss             string?  = null tag 0   # which records are damaged that no other replica has
     assigned         []int32         # by the metadata known here, with those to be added and to be removed

@@ -1,11 +1,11 @@
 package io.flotilla.broker.cli;
 
-import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.client.KafkaClient;
 import io.flotilla.broker.cli.client.ReplicaReports;
 import io.flotilla.broker.cli.client.ReplicaReports.Report;
 import io.flotilla.broker.cli.explain.Recovery;
 import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,8 +175,7 @@ final class RecoverCommand implements Runnable {
                 // One more look at each: its metadata may still grow.
                 opening |= seen.add(broker);
                 opening |= answered.response().replicas().stream()
-                        .anyMatch(replica ->
-                                replica.state() == DescribeReplicasHandler.NOT_OPENED && replica.problem() == null);
+                        .anyMatch(replica -> replica.state() == ReplicaCodes.NOT_OPENED && replica.problem() == null);
             }
         }
         return opening;

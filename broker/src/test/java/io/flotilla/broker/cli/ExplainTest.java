@@ -7,12 +7,12 @@ import static io.flotilla.broker.cli.ReportedReplicas.unopened;
 import static io.flotilla.broker.cli.ReportedReplicas.unreachableFollower;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.explain.Explainer;
 import io.flotilla.broker.cli.explain.Explanation;
 import io.flotilla.broker.cli.explain.Recovery;
 import io.flotilla.raft.core.ReplicationState;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -138,10 +138,10 @@ class ExplainTest {
     @Test
     void replicasHaveStoppedOrCannotBeOpened() throws IOException {
         now.with(1, open(3, -1, 101))
-                .with(2, open(3, -1, 80).state(DescribeReplicasHandler.STOPPED).problem("/data: Input/output error"))
+                .with(2, open(3, -1, 80).state(ReplicaCodes.STOPPED).problem("/data: Input/output error"))
                 .with(
                         3,
-                        unopened(DescribeReplicasHandler.NOT_OPENED)
+                        unopened(ReplicaCodes.NOT_OPENED)
                                 .problem("00000000000000000000.log: checksum mismatch at byte 4096"));
         assertGolden(text());
     }
@@ -334,7 +334,7 @@ class ExplainTest {
 
     /** A replica whose log is damaged after an offset, and can be read again from another on. */
     private static Replica.Builder damaged(String problem, long soundEnd, long end, Integer... assigned) {
-        return unopened(DescribeReplicasHandler.NOT_OPENED)
+        return unopened(ReplicaCodes.NOT_OPENED)
                 .problem(problem)
                 .logStartOffset(0)
                 .highWatermark(soundEnd)

@@ -1,6 +1,5 @@
 package io.flotilla.broker.cli;
 
-import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.client.ReplicaReports.Report;
 import io.flotilla.raft.core.ReplicationState;
 import io.flotilla.raft.core.Role;
@@ -8,6 +7,7 @@ import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Follower;
 import io.flotilla.wire.message.DescribeReplicasResponse.Peer;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +23,7 @@ final class ReportedReplicas {
 
     /** A replica on brokers 1, 2 and 3 that has everything up to an index. */
     static Replica.Builder open(int term, int leader, long index) {
-        return unopened(DescribeReplicasHandler.OPEN)
+        return unopened(ReplicaCodes.OPEN)
                 .role((byte) Role.FOLLOWER.ordinal())
                 .term(term)
                 .leaderId(leader)

@@ -21,6 +21,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,21 +33,6 @@ import java.util.concurrent.CompletableFuture;
  * have stopped. Asks nobody else, so it answers whatever the state of the cluster is.
  */
 public final class DescribeReplicasHandler implements Handler<DescribeReplicasRequest, DescribeReplicasResponse> {
-    /** The partition is not known to this broker. */
-    public static final byte UNKNOWN = 0;
-
-    /** The partition is known, and has no replica here. */
-    public static final byte NONE = 1;
-
-    /** The replica takes part in its group. */
-    public static final byte OPEN = 2;
-
-    /** The replica has stopped. */
-    public static final byte STOPPED = 3;
-
-    /** The replica is not open: its files are damaged, or are still being read. */
-    public static final byte NOT_OPENED = 4;
-
     private static final String METADATA_TOPIC = "__cluster_metadata";
 
     private final int nodeId;
@@ -160,7 +146,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         DescribeReplicasResponse.Replica.Builder answer = DescribeReplicasResponse.Replica.builder()
                 .topic(asked.topic())
                 .partition(asked.partition())
-                .state(UNKNOWN);
+                .state(ReplicaCodes.UNKNOWN);
         if (asked.id() == null) {
             return CompletableFuture.completedFuture(answer.build());
         }
@@ -181,15 +167,16 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                     .logEndOffset(remains.end());
         }
         boolean wanted = assignment == null || assignment.isHostedBy(nodeId);
-        return CompletableFuture.completedFuture(
-                answer.state(wanted ? NOT_OPENED : NONE).problem(damage).build());
+        return CompletableFuture.completedFuture(answer.state(wanted ? ReplicaCodes.NOT_OPENED : ReplicaCodes.NONE)
+                .problem(damage)
+                .build());
     }
 
     private static DescribeReplicasResponse.Replica describe(
             DescribeReplicasResponse.Replica.Builder answer, Replica replica) {
         RaftStatus status = replica.group().core().status();
         PartitionLog log = replica.log();
-        return answer.state(replica.isFailed() ? STOPPED : OPEN)
+        return answer.state(replica.isFailed() ? ReplicaCodes.STOPPED : ReplicaCodes.OPEN)
                 .problem(problem(replica))
                 .loss(replica.loss())
                 .step(step(replica.membership()))

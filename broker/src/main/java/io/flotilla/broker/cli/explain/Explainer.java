@@ -1,15 +1,15 @@
 package io.flotilla.broker.cli.explain;
 
-import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.client.ReplicaReports.Report;
 import io.flotilla.broker.cli.explain.Explanation.Finding;
 import io.flotilla.broker.cli.explain.Explanation.Offsets;
 import io.flotilla.broker.cli.explain.Explanation.Row;
 import io.flotilla.broker.cli.explain.Explanation.Verdict;
-import io.flotilla.raft.core.Role;
 import io.flotilla.wire.message.DescribeReplicasResponse.Follower;
 import io.flotilla.wire.message.DescribeReplicasResponse.Peer;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
+import io.flotilla.wire.message.ReplicaCodes.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -160,9 +160,9 @@ public final class Explainer {
 
     private String role(int broker, Replica replica) {
         return switch (replica.state()) {
-            case DescribeReplicasHandler.STOPPED -> "stopped";
-            case DescribeReplicasHandler.NOT_OPENED -> "not open";
-            case DescribeReplicasHandler.NONE, DescribeReplicasHandler.UNKNOWN -> "none";
+            case ReplicaCodes.STOPPED -> "stopped";
+            case ReplicaCodes.NOT_OPENED -> "not open";
+            case ReplicaCodes.NONE, ReplicaCodes.UNKNOWN -> "none";
             default -> {
                 boolean learns = now.authority().learners().contains(broker);
                 boolean deposed = Situation.isLeader(replica) && broker != now.leader();

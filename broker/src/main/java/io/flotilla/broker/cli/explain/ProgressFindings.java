@@ -2,9 +2,9 @@ package io.flotilla.broker.cli.explain;
 
 import io.flotilla.broker.cli.explain.Explanation.Finding;
 import io.flotilla.broker.cli.explain.Explanation.Verdict;
-import io.flotilla.raft.core.ReplicationState;
 import io.flotilla.wire.message.DescribeReplicasResponse.Follower;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes.ReplicationState;
 import java.util.ArrayList;
 import java.util.List;
 

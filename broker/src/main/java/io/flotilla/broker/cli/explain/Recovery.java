@@ -1,8 +1,8 @@
 package io.flotilla.broker.cli.explain;
 
-import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.client.ReplicaReports.Report;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -129,7 +129,7 @@ public record Recovery(
         situation.replicas().forEach((broker, replica) -> {
             if (situation.works(broker)) {
                 whole.put(broker, replica);
-            } else if (replica.state() == DescribeReplicasHandler.OPEN
+            } else if (replica.state() == ReplicaCodes.OPEN
                     // Without any metadata it would be another cluster, unless nobody else is to have any.
                     && !(topic.equals(METADATA)
                             && Situation.isEmpty(replica)

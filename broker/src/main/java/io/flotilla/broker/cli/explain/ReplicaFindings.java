@@ -1,9 +1,9 @@
 package io.flotilla.broker.cli.explain;
 
-import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.client.ReplicaReports.Report;
 import io.flotilla.broker.cli.explain.Explanation.Finding;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.util.List;
 
 /** Replicas that take no part, and why. */
@@ -57,17 +57,17 @@ final class ReplicaFindings {
     private void idle(int broker, Replica replica) {
         String problem = replica.problem();
         switch (replica.state()) {
-            case DescribeReplicasHandler.STOPPED ->
+            case ReplicaCodes.STOPPED ->
                 findings.add(new Finding(
                         "Broker %d has stopped its replica and keeps the files as they are: %s"
                                 .formatted(broker, problem),
                         "see to the cause, then restart broker " + broker));
-            case DescribeReplicasHandler.NOT_OPENED ->
+            case ReplicaCodes.NOT_OPENED ->
                 findings.add(
                         problem == null
                                 ? new Finding("Broker %d has not opened its replica yet.".formatted(broker), null)
                                 : notOpened(broker, replica));
-            case DescribeReplicasHandler.NONE, DescribeReplicasHandler.UNKNOWN ->
+            case ReplicaCodes.NONE, ReplicaCodes.UNKNOWN ->
                 findings.add(new Finding(
                         "Broker %d does not know that it is to have a replica: the cluster metadata it has ends at offset %d."
                                 .formatted(broker, now.metadataOffset(broker)),

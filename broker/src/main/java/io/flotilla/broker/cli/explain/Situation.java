@@ -1,11 +1,11 @@
 package io.flotilla.broker.cli.explain;
 
-import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.cli.client.ReplicaReports.Report;
-import io.flotilla.raft.core.Role;
 import io.flotilla.wire.message.DescribeReplicasResponse.Follower;
 import io.flotilla.wire.message.DescribeReplicasResponse.Peer;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
+import io.flotilla.wire.message.ReplicaCodes.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +40,7 @@ final class Situation {
             }
         });
         authority = replicas.values().stream()
-                .filter(replica -> replica.state() == DescribeReplicasHandler.OPEN)
+                .filter(replica -> replica.state() == ReplicaCodes.OPEN)
                 .max(Comparator.comparing((Replica replica) -> !replica.forgetful())
                         .thenComparing(replica -> !replica.voters().isEmpty())
                         .thenComparingInt(Replica::term)
@@ -69,7 +69,7 @@ final class Situation {
     }
 
     static boolean isLeader(Replica replica) {
-        return replica.state() == DescribeReplicasHandler.OPEN && replica.role() == Role.LEADER.ordinal();
+        return replica.state() == ReplicaCodes.OPEN && replica.role() == Role.LEADER.ordinal();
     }
 
     /** Brokers that have the role of leader, in whatever term. */
@@ -89,7 +89,7 @@ final class Situation {
 
     /** Whether any broker knows the partition. */
     boolean isKnown() {
-        return replicas.values().stream().anyMatch(replica -> replica.state() != DescribeReplicasHandler.UNKNOWN);
+        return replicas.values().stream().anyMatch(replica -> replica.state() != ReplicaCodes.UNKNOWN);
     }
 
     /** All brokers that have, or are to have, a replica. */
@@ -104,7 +104,7 @@ final class Situation {
             hosts.addAll(authority.learners());
         }
         replicas.forEach((broker, replica) -> {
-            if (replica.state() >= DescribeReplicasHandler.OPEN) {
+            if (replica.state() >= ReplicaCodes.OPEN) {
                 hosts.add(broker);
             }
         });
@@ -137,7 +137,7 @@ final class Situation {
     /** Whether a broker's replica can vote and acknowledge, as far as it says itself. */
     boolean works(int broker) {
         Replica replica = replicas.get(broker);
-        return replica != null && replica.state() == DescribeReplicasHandler.OPEN && !replica.forgetful();
+        return replica != null && replica.state() == ReplicaCodes.OPEN && !replica.forgetful();
     }
 
     /** Whether no broker that answers has anything of the partition: each open replica is empty, and knows no group. */
@@ -154,12 +154,12 @@ final class Situation {
 
     /** Whether a replica is not open because its log is damaged or missing. Its offsets then say what can be read before the damage. */
     static boolean isDamaged(Replica replica) {
-        return replica.state() == DescribeReplicasHandler.NOT_OPENED && replica.logEndOffset() >= 0;
+        return replica.state() == ReplicaCodes.NOT_OPENED && replica.logEndOffset() >= 0;
     }
 
     /** Whether a replica has nothing, and would have to learn all from a leader. */
     static boolean isEmpty(Replica replica) {
-        return replica.state() == DescribeReplicasHandler.OPEN
+        return replica.state() == ReplicaCodes.OPEN
                 && replica.forgetful()
                 && replica.lastIndex() == 0
                 && replica.voters().isEmpty();
@@ -169,7 +169,7 @@ final class Situation {
     SortedSet<Integer> untold() {
         SortedSet<Integer> untold = hosts();
         untold.removeIf(
-                broker -> replicas.containsKey(broker) && replicas.get(broker).state() == DescribeReplicasHandler.OPEN);
+                broker -> replicas.containsKey(broker) && replicas.get(broker).state() == ReplicaCodes.OPEN);
         return untold;
     }
 

@@ -11,6 +11,7 @@ import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Peer;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +64,7 @@ class DescribeReplicasHandlerTest {
     @Test
     void aLeaderTellsOfItsFollowersToo() {
         Replica told = ask(leader);
-        assertThat(told.state()).isEqualTo(DescribeReplicasHandler.OPEN);
+        assertThat(told.state()).isEqualTo(ReplicaCodes.OPEN);
         assertThat(told.role()).isEqualTo((byte) Role.LEADER.ordinal());
         assertThat(told.leading()).isTrue();
         assertThat(told.leaderId()).isEqualTo(leader);
@@ -106,7 +107,7 @@ class DescribeReplicasHandlerTest {
     void aStoppedReplicaSaysWhy() {
         cluster.failReplica(follower);
         Replica told = ask(follower);
-        assertThat(told.state()).isEqualTo(DescribeReplicasHandler.STOPPED);
+        assertThat(told.state()).isEqualTo(ReplicaCodes.STOPPED);
         assertThat(told.problem()).isEqualTo("failed by the test");
         assertThat(told.logEndOffset()).isEqualTo(2);
     }
@@ -115,14 +116,14 @@ class DescribeReplicasHandlerTest {
     void aReplicaOnAFullDiskSaysThatItTakesNoRecords() throws IOException {
         cluster.replica(leader).directory().upkeep(Long.MAX_VALUE);
         Replica told = ask(leader);
-        assertThat(told.state()).isEqualTo(DescribeReplicasHandler.OPEN);
+        assertThat(told.state()).isEqualTo(ReplicaCodes.OPEN);
         assertThat(told.problem()).endsWith(" is short of space");
     }
 
     @Test
     void whatIsNotThereIsTold() {
-        assertThat(ask(leader, "missing", 0).state()).isEqualTo(DescribeReplicasHandler.UNKNOWN);
-        assertThat(ask(leader, TestCluster.TOPIC, 9).state()).isEqualTo(DescribeReplicasHandler.UNKNOWN);
+        assertThat(ask(leader, "missing", 0).state()).isEqualTo(ReplicaCodes.UNKNOWN);
+        assertThat(ask(leader, TestCluster.TOPIC, 9).state()).isEqualTo(ReplicaCodes.UNKNOWN);
     }
 
     @Test
