@@ -20,9 +20,11 @@
     <module>raft</module>
     <module>log</module>
     <module>broker</module>
+    <module>client</module>
+    <module>cli</module>
     <module>sim</module>
-    <module>itests</module>
     <module>bench</module>
+    <module>itests</module>
   </modules>
 
   <properties>
@@ -71,7 +73,11 @@
       <dependency><groupId>io.flotilla</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
     <dependency><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId><version>4.0</version><scope>runtime</scope></dependency>

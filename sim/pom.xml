@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -74,6 +74,21 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Test support that other modules share. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <!-- Maven resolves it even in builds that skip tests. -->
+              <skip>false</skip>
+              <includes><include>io/flotilla/testing/**</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -2,7 +2,7 @@ package io.flotilla.bench;
 
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.profile.Profiler;
-import io.flotilla.broker.cli.ExtraCommand;
+import io.flotilla.cli.ExtraCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.flotilla.bench.cluster.Programs;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.report.Machine;
-import io.flotilla.broker.cli.CommandException;
+import io.flotilla.cli.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

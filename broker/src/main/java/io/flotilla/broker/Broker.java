@@ -2,7 +2,6 @@ package io.flotilla.broker;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.HostPort;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Network;
@@ -22,6 +21,7 @@ import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestLimits;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.SortedMap;

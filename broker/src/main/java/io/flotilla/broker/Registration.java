@@ -2,11 +2,11 @@ package io.flotilla.broker;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.HostPort;
 import io.flotilla.broker.controller.client.BrokerRegistrar;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RaftCore;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.flotilla.sim;
 
-import io.flotilla.broker.cli.CommandException;
-import io.flotilla.broker.cli.ExtraCommand;
+import io.flotilla.cli.CommandException;
+import io.flotilla.cli.ExtraCommand;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Collections;

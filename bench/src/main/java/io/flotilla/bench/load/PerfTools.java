@@ -1,7 +1,7 @@
 package io.flotilla.bench.load;
 
 import io.flotilla.bench.cluster.Programs;
-import io.flotilla.broker.cli.CommandException;
+import io.flotilla.cli.CommandException;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;

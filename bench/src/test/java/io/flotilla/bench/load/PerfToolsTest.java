@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.bench.load.PerfTools.Consumed;
 import io.flotilla.bench.load.PerfTools.EndToEnd;
 import io.flotilla.bench.load.PerfTools.Produced;
-import io.flotilla.broker.cli.CommandException;
+import io.flotilla.cli.CommandException;
 import org.junit.jupiter.api.Test;
 
 class PerfToolsTest {

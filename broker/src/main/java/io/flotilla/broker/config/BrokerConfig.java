@@ -1,6 +1,7 @@
 package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.PropertyFile.Entry;
+import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.wire.frame.HostPort;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -3,6 +3,7 @@ package io.flotilla.broker.config;
 import static io.flotilla.broker.config.BrokerProperties.*;
 
 import io.flotilla.broker.config.PropertyFile.Entry;
+import io.flotilla.wire.frame.HostPort;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.flotilla.broker.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Replica;
@@ -11,6 +10,7 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.TooManyOpenFilesException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

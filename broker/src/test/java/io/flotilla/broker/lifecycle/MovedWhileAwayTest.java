@@ -2,11 +2,11 @@ package io.flotilla.broker.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestBroker;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.testing.NoLeaks;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

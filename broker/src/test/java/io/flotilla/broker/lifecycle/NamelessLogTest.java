@@ -2,13 +2,13 @@ package io.flotilla.broker.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.testing.NoLeaks;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;

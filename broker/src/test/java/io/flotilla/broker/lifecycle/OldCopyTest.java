@@ -2,7 +2,6 @@ package io.flotilla.broker.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.ProduceResult;
@@ -10,6 +9,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestBroker;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;

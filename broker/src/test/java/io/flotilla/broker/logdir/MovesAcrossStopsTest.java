@@ -2,7 +2,6 @@ package io.flotilla.broker.logdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;
@@ -13,6 +12,7 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.PlannedMove;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.flotilla.broker.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestCluster;
@@ -13,6 +12,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.Records;

@@ -2,8 +2,6 @@ package io.flotilla.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.Await;
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -15,6 +13,8 @@ import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.fs.WrappedFileHandle;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.testing.Await;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;

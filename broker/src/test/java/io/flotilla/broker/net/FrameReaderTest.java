@@ -3,8 +3,8 @@ package io.flotilla.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.ScarceMemory;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;

@@ -2,13 +2,13 @@ package io.flotilla.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.ScarceMemory;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelOutboundBuffer;

@@ -3,11 +3,11 @@ package io.flotilla.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
-import io.flotilla.broker.Await;
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.testing.Await;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -2,12 +2,12 @@ package io.flotilla.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;

@@ -1,6 +1,5 @@
 package io.flotilla.broker.peer;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.coordinator.OneLoop;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Closed;
@@ -10,6 +9,7 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.MemoryNetwork;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.frame.Frames;

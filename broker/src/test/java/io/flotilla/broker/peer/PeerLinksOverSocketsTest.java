@@ -2,8 +2,6 @@ package io.flotilla.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.Await;
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -15,6 +13,8 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.NettyNetwork;
 import io.flotilla.broker.net.NettyScheduler;
 import io.flotilla.broker.net.NetworkLimits;
+import io.flotilla.testing.Await;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;

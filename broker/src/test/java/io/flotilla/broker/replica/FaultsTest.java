@@ -2,7 +2,7 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

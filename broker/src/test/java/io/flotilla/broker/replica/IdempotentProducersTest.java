@@ -3,7 +3,7 @@ package io.flotilla.broker.replica;
 import static io.flotilla.broker.replica.ReplicaTest.assertStored;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;

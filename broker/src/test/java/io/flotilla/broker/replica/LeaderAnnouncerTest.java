@@ -2,13 +2,13 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.ScarceMemory;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.host.Outbox;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.testing.NoLeaks;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;

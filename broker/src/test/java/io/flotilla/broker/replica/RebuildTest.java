@@ -2,12 +2,12 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.lifecycle.FoundLogs;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.model.Damage;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.record.EmptyBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -2,8 +2,8 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.maintenance.RangeChecksums;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import java.nio.file.Path;

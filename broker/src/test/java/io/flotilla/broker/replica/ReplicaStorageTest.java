@@ -2,8 +2,8 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.raft.host.GroupStorage;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.balance.DiskRelief;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.GroupListener;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

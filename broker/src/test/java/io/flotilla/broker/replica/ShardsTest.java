@@ -2,9 +2,9 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.host.PeerFrame;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Map;
 import org.junit.jupiter.api.Order;

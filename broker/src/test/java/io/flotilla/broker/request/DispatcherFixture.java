@@ -1,8 +1,8 @@
 package io.flotilla.broker.request;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;

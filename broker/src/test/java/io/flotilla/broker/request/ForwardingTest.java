@@ -2,13 +2,13 @@ package io.flotilla.broker.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.metadata.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.peer.PeerException;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.peer.TestPeers;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

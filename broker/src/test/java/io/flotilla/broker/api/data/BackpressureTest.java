@@ -2,9 +2,9 @@ package io.flotilla.broker.api.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.request.DispatcherFixture;
 import io.flotilla.broker.request.TestConnection;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;

@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.testing.NoLeaks;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,10 +3,10 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;

@@ -3,7 +3,6 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Batches;
@@ -14,6 +13,7 @@ import io.flotilla.broker.request.RequestLimits;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.broker.request.TestConnection;
 import io.flotilla.log.model.SegmentInfo;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;

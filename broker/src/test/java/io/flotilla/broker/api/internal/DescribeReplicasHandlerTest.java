@@ -2,11 +2,11 @@ package io.flotilla.broker.api.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.raft.core.Role;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Peer;

@@ -2,13 +2,13 @@ package io.flotilla.broker.api.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.NoLeaks;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;

@@ -1,0 +1,172 @@
+package io.flotilla.cli.local;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.ConfigException;
+import io.flotilla.wire.frame.HostPort;
+import java.io.File;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One broker of a local cluster: its directory with {@code server.properties}, {@code data} and {@code flotilla.log}, and
+ * the process that runs from it, if any.
+ */
+public final class LocalBroker {
+    private static final int HTTP_TIMEOUT_MS = 1_000;
+    private static final String START = "start";
+
+    private final int id;
+    private final Path dir;
+    private BrokerConfig config;
+    private List<String> problems = List.of();
+
+    /**
+     * Opens a broker's directory, which holds at least its {@code server.properties}. When these are refused, the process can
+     * still be found and stopped.
+     */
+    LocalBroker(int id, Path dir) {
+        this.id = id;
+        this.dir = dir;
+        try {
+            config = BrokerConfig.load(properties(), Map.of());
+        } catch (ConfigException e) {
+            problems = e.problems();
+        } catch (IOException e) {
+            problems = List.of(properties() + " cannot be read");
+        }
+    }
+
+    public int id() {
+        return id;
+    }
+
+    /** What is wrong in {@code server.properties}; empty when nothing is. */
+    public List<String> problems() {
+        return problems;
+    }
+
+    /** Where clients connect. */
+    public HostPort address() {
+        return config().advertised();
+    }
+
+    public Path log() {
+        return dir.resolve("flotilla.log");
+    }
+
+    HostPort metricsAddress() {
+        return config().get(BrokerProperties.METRICS_LISTENER);
+    }
+
+    private BrokerConfig config() {
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
+        }
+        return config;
+    }
+
+    private Path properties() {
+        return dir.resolve("server.properties");
+    }
+
+    /**
+     * The running process: the one that was started with this broker's properties. Where there are several, as for a moment when a cluster
+     * is started twice at once, the first one has the data, and the others end.
+     */
+    public Optional<ProcessHandle> process() {
+        return ProcessHandle.allProcesses()
+                .filter(this::runsThisBroker)
+                .min(Comparator.comparing(
+                        process -> process.info().startInstant().orElse(Instant.MAX)));
+    }
+
+    private boolean runsThisBroker(ProcessHandle process) {
+        List<String> words = commandLine(process);
+        int file = words.indexOf(properties().toString());
+        return file > 0 && words.get(file - 1).equals(START);
+    }
+
+    private static List<String> commandLine(ProcessHandle process) {
+        try {
+            // ProcessHandle cuts long command lines short; the kernel's own file does not.
+            return List.of(Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"))
+                    .split("\0"));
+        } catch (IOException e) {
+            return List.of(process.info().arguments().orElse(new String[0]));
+        }
+    }
+
+    /** True when the broker says that it serves. */
+    public boolean ready() {
+        try {
+            URI uri = URI.create("http://" + metricsAddress() + "/health/ready");
+            HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection();
+            http.setConnectTimeout(HTTP_TIMEOUT_MS);
+            http.setReadTimeout(HTTP_TIMEOUT_MS);
+            try {
+                return http.getResponseCode() == HttpURLConnection.HTTP_OK;
+            } finally {
+                http.disconnect();
+            }
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** @throws LocalClusterException when another program holds a port that this broker needs */
+    void requirePorts() {
+        requireFree(id, config().listener());
+        requireFree(id, metricsAddress());
+    }
+
+    /** @throws LocalClusterException when another program holds a port that a broker needs */
+    static void requireFree(int id, HostPort address) {
+        try {
+            new ServerSocket(address.port(), 1, InetAddress.getByName(address.host())).close();
+        } catch (IOException e) {
+            throw new LocalClusterException("port " + address.port() + " on " + address.host() + ", which broker " + id
+                    + " needs, is in use: stop the program that holds it, or choose other ports with --base-port,"
+                    + " and another --dir if this cluster was there before");
+        }
+    }
+
+    /**
+     * Starts the broker, detached: it outlives this process and its terminal.
+     *
+     * @param script bin/flotilla, which knows how a broker's JVM is run
+     * @param heap for the JVM, as {@code 512m}; null for the script's default
+     */
+    Process spawn(Path script, String heap) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                OwnSession.program(), script.toString(), START, properties().toString());
+        builder.environment().put("FLOTILLA_NO_BUILD", "1");
+        if (heap != null) {
+            builder.environment().put("FLOTILLA_HEAP", heap);
+        }
+        builder.redirectInput(new File("/dev/null"))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+                .redirectErrorStream(true);
+        return builder.start();
+    }
+
+    /** The last lines of the broker's log, for a message about why it did not start. */
+    List<String> logTail(int lines) {
+        try {
+            List<String> all = Files.readAllLines(log());
+            return all.subList(Math.max(0, all.size() - lines), all.size());
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+}

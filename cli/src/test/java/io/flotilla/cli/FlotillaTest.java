@@ -1,0 +1,130 @@
+package io.flotilla.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What holds for every command: usage, help, exit codes and messages. */
+class FlotillaTest extends CommandFixture {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                       | Name a command.
+            topik list                               | Did you mean: flotilla topic?
+            topic                                    | Say what to do: create, list, describe or delete.
+            topic create                             | Missing required parameter: 'TOPIC'
+            topic create t --partitions 0            | --partitions must be 1 to 2147483647, but was 0
+            topic create t --partitions many         | 'many' is not an int
+            topic create t --replication-factor 99999| --replication-factor must be 1 to 32767
+            topic list --bootstrap nowhere           | 'nowhere' has no port; write host:port
+            topic list --frobnicate                  | Unknown option: '--frobnicate'
+            produce t --acks 2                       | '2' is none of all, 1 and 0
+            produce t --compression rar              | --compression
+            consume t --offset 3                     | --offset needs --partition
+            consume t --offset 3 --partition 0 --from-beginning | exclude each other
+            consume t --group g --partition 0        | the group assigns
+            consume t --max-messages 0               | --max-messages must be 1 or more
+            consume t --format %q                    | unknown '%q' in the format
+            consume t --format a%                    | '%' at the end of the format
+            cluster                                  | Say what to do: start, stop, status or pids.
+            cluster start --brokers 8                | --brokers must be 1 to 7, but was 8
+            cluster start --base-port 65000          | --base-port must be 1 to
+            partition                                | Say what to do: explain, recover or verify.
+            partition recover                        | Name the partitions, or say --all.
+            partition recover --all orders-0         | Name the partitions, or say --all.
+            partition recover --all --yes            | --yes needs --unsafe
+            partition explain                        | Missing required parameter: 'TOPIC-N'
+            partition explain orders                 | 'orders' is not a partition; write TOPIC-N, such as orders-0
+            partition explain orders-x               | 'orders-x' is not a partition
+            partition explain -1                     | TOPIC-N
+            group                                    | Say what to do: list or describe.
+            log                                      | Say what to do: dump or verify.
+            log dump /no/such/file                   | /no/such/file does not exist
+            log verify                               | Missing required parameter: 'DIR'
+            """)
+    void wrongUsageEndsWithTwoAndSaysWhy(String arguments, String message) {
+        assertThat(flotilla(arguments.isEmpty() ? new String[0] : arguments.split(" ")))
+                .isEqualTo(2);
+        assertThat(err()).contains(message).doesNotContain("Exception");
+        assertThat(out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--help",
+                "cluster --help",
+                "cluster start --help",
+                "cluster stop --help",
+                "cluster status --help",
+                "cluster pids --help",
+                "topic --help",
+                "topic create --help",
+                "topic list --help",
+                "topic describe --help",
+                "topic delete --help",
+                "produce --help",
+                "consume --help",
+                "group --help",
+                "group list --help",
+                "group describe --help",
+                "partition --help",
+                "partition explain --help",
+                "partition recover --help",
+                "version --help",
+                "help topic"
+            })
+    void everyCommandExplainsItself(String arguments) {
+        assertThat(flotilla(arguments.split(" "))).isZero();
+        assertThat(out()).startsWith("Usage: flotilla").hasLineCount(out().split("\n").length);
+        assertThat(out().lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
+    }
+
+    @Test
+    void helpIsThereForTheCommandsOfACommand() {
+        assertThat(flotilla("help", "topic", "create")).isZero();
+        assertThat(out()).startsWith("Usage: flotilla topic create");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"version", "--version", "-V"})
+    void versionNamesTheJavaToo(String argument) {
+        assertThat(flotilla(argument)).isZero();
+        assertThat(out()).startsWith("Flotilla ").contains("Java " + System.getProperty("java.version"));
+    }
+
+    @Test
+    void aClusterThatIsNotThereIsAFailureNotAFault() {
+        assertThat(flotilla("topic", "list", "--bootstrap", "127.0.0.1:1")).isEqualTo(1);
+        assertThat(err()).contains("flotilla: cannot connect to 127.0.0.1:1").contains("flotilla cluster start");
+    }
+
+    /** The first broker of a cluster on this machine may be the one that is down. */
+    @Test
+    void everyAddressThatWasTriedIsNamed() {
+        assertThat(flotilla("topic", "list", "--bootstrap", "127.0.0.1:1,a..b:9092"))
+                .isEqualTo(1);
+        assertThat(err())
+                .startsWith("flotilla: cannot connect to 127.0.0.1:1: Connection refused\n"
+                        + "flotilla: cannot connect to a..b:9092: there is no host of that name\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"version", "--help", "topic --help", "help topic", "cluster status"})
+    void outputThatCannotBeWrittenIsAFailure(String arguments) {
+        OutputStream full = new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                throw new IOException("No space left on device");
+            }
+        };
+        assertThat(Flotilla.run(InputStream.nullInputStream(), full, err, arguments.split(" ")))
+                .isEqualTo(1);
+        assertThat(err()).isEqualTo("flotilla: cannot write the output: No space left on device\n");
+    }
+}

@@ -1,0 +1,147 @@
+package io.flotilla.client.explain;
+
+import io.flotilla.client.ReplicaReports.Report;
+import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What it would mean to let one survivor of a partition's lost majority go on alone.
+ *
+ * @param topic the partition's topic
+ * @param partition its number
+ * @param quorum the arithmetic that has failed, in words
+ * @param survivors the replicas that are left, by broker; only if there are no others, those that have lost some or all of
+ *     what they had; and those that are damaged only where all others are empty
+ * @param survivor the broker of the one that has most of the log, or -1 when none is left
+ * @param lost the voters that do not count any more
+ * @param untold brokers that may have a replica and do not tell
+ */
+public record Recovery(
+        String topic,
+        int partition,
+        String quorum,
+        Map<Integer, Replica> survivors,
+        int survivor,
+        SortedSet<Integer> lost,
+        SortedSet<Integer> untold) {
+    private static final String METADATA = "__cluster_metadata";
+
+    /** The name, {@code TOPIC-N}. */
+    public String name() {
+        return topic + "-" + partition;
+    }
+
+    /** Whether it is the cluster's own metadata, which all other partitions depend on. */
+    public boolean isMetadata() {
+        return topic.equals(METADATA);
+    }
+
+    /** The replica that would go on. */
+    public Replica chosen() {
+        return survivors.get(survivor);
+    }
+
+    /** Whether the best that there is has a damaged log, and would go on with what comes before the damage. */
+    public boolean isDamaged() {
+        return survivor != Situation.NOBODY && Situation.isDamaged(chosen());
+    }
+
+    /** Whether nobody who answers has anything of it that can be used, so that it would begin anew, empty. */
+    public boolean beginsAnew() {
+        return survivor != Situation.NOBODY
+                && (Situation.isEmpty(chosen()) || isDamaged() && chosen().highWatermark() < chosen().logStartOffset());
+    }
+
+    /**
+     * Whether more may be saved by waiting: what would go on has lost some or all of what it had, and others have not told what they
+     * have.
+     */
+    public boolean isPremature() {
+        return survivor != Situation.NOBODY && (chosen().forgetful() || isDamaged()) && !untold.isEmpty();
+    }
+
+    /** All partitions that have lost their majority, the cluster's metadata first. */
+    public static List<Recovery> needed(SortedMap<Integer, Report> reports) {
+        SortedSet<Replica> known = new TreeSet<>(
+                Comparator.comparing((Replica replica) -> !replica.topic().equals(METADATA))
+                        .thenComparing(Replica::topic)
+                        .thenComparingInt(Replica::partition));
+        reports.values().forEach(report -> {
+            if (report instanceof Report.Answered answered) {
+                known.addAll(answered.response().replicas());
+            }
+        });
+        List<Recovery> needed = new ArrayList<>();
+        for (Replica replica : known) {
+            Situation situation = new Situation(replica.topic(), replica.partition(), reports);
+            if (isLost(situation)) {
+                needed.add(of(replica.topic(), replica.partition(), situation));
+            }
+        }
+        return needed;
+    }
+
+    /** Nobody leads, and nobody can be elected: one of the sets of voters that must agree lacks its majority. */
+    private static boolean isLost(Situation situation) {
+        return (situation.authority() != null
+                        || situation.replicas().values().stream().anyMatch(Situation::isDamaged))
+                && situation.claimants().isEmpty()
+                && situation.halves().stream().anyMatch(voters -> !situation.hasMajority(voters));
+    }
+
+    private static Recovery of(String topic, int partition, Situation situation) {
+        Map<Integer, Replica> survivors = survivors(topic, situation);
+        // As in an election: the later last term wins, then the longer log (Raft section 5.4.1).
+        int survivor = survivors.keySet().stream()
+                .max(Comparator.comparingInt(
+                                (Integer broker) -> survivors.get(broker).lastTerm())
+                        .thenComparingLong(broker -> survivors.get(broker).lastIndex())
+                        .thenComparingLong(broker -> survivors.get(broker).highWatermark())
+                        .thenComparing(Comparator.reverseOrder()))
+                .orElse(Situation.NOBODY);
+        SortedSet<Integer> lost = new TreeSet<>();
+        List<String> quorums = new ArrayList<>();
+        for (List<Integer> voters : situation.halves()) {
+            lost.addAll(voters);
+            if (!situation.hasMajority(voters)) {
+                quorums.add(situation.quorum(voters, "voters"));
+            }
+        }
+        lost.removeIf(situation::works);
+        SortedSet<Integer> untold = situation.untold();
+        // One that is not open for its damage tells what it has all the same.
+        untold.remove(survivor);
+        return new Recovery(topic, partition, String.join(" ", quorums), survivors, survivor, lost, untold);
+    }
+
+    private static Map<Integer, Replica> survivors(String topic, Situation situation) {
+        Map<Integer, Replica> whole = new LinkedHashMap<>();
+        Map<Integer, Replica> others = new LinkedHashMap<>();
+        Map<Integer, Replica> damaged = new LinkedHashMap<>();
+        situation.replicas().forEach((broker, replica) -> {
+            if (situation.works(broker)) {
+                whole.put(broker, replica);
+            } else if (replica.state() == ReplicaCodes.OPEN
+                    // Without any metadata it would be another cluster, unless nobody else is to have any.
+                    && !(topic.equals(METADATA)
+                            && Situation.isEmpty(replica)
+                            && replica.assigned().isEmpty())) {
+                others.put(broker, replica);
+            } else if (Situation.isDamaged(replica)) {
+                damaged.put(broker, replica);
+            }
+        });
+        if (!whole.isEmpty()) {
+            return whole;
+        }
+        return damaged.isEmpty() || !others.values().stream().allMatch(Situation::isEmpty) ? others : damaged;
+    }
+}

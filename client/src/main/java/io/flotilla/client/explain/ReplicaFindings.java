@@ -1,0 +1,113 @@
+package io.flotilla.client.explain;
+
+import io.flotilla.client.ReplicaReports.Report;
+import io.flotilla.client.explain.Explanation.Finding;
+import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
+import java.util.List;
+
+/** Replicas that take no part, and why. */
+final class ReplicaFindings {
+    private final Situation now;
+    private final List<Finding> findings;
+
+    ReplicaFindings(Situation now, List<Finding> findings) {
+        this.now = now;
+        this.findings = findings;
+    }
+
+    void all() {
+        for (int broker : now.hosts()) {
+            Replica replica = now.replicas().get(broker);
+            if (replica == null) {
+                silent(broker);
+            } else {
+                idle(broker, replica);
+            }
+        }
+    }
+
+    private static Finding notOpened(int broker, Replica replica) {
+        String text = "Broker %d cannot open its replica and keeps the files as they are: %s"
+                .formatted(broker, replica.problem());
+        if (!Situation.isDamaged(replica)) {
+            return new Finding(text, "see to the cause, then restart broker " + broker);
+        }
+        long start = replica.logStartOffset();
+        long end = replica.highWatermark();
+        return new Finding(
+                text + (end > start ? ". Offsets %d to %d come before that".formatted(start, end - 1) : ""),
+                "put back what is damaged, if there is a copy of it, and restart broker " + broker);
+    }
+
+    /** Brokers that did not answer at all. */
+    void silentBrokers() {
+        now.reports().forEach((broker, report) -> {
+            if (report instanceof Report.Unreachable) {
+                silent(broker);
+            }
+        });
+    }
+
+    private void silent(int broker) {
+        findings.add(new Finding(
+                "Broker %d does not answer: %s.".formatted(broker, now.silence(broker)), "start broker " + broker));
+    }
+
+    private void idle(int broker, Replica replica) {
+        String problem = replica.problem();
+        switch (replica.state()) {
+            case ReplicaCodes.STOPPED ->
+                findings.add(new Finding(
+                        "Broker %d has stopped its replica and keeps the files as they are: %s"
+                                .formatted(broker, problem),
+                        "see to the cause, then restart broker " + broker));
+            case ReplicaCodes.NOT_OPENED ->
+                findings.add(
+                        problem == null
+                                ? new Finding("Broker %d has not opened its replica yet.".formatted(broker), null)
+                                : notOpened(broker, replica));
+            case ReplicaCodes.NONE, ReplicaCodes.UNKNOWN ->
+                findings.add(new Finding(
+                        "Broker %d does not know that it is to have a replica: the cluster metadata it has ends at offset %d."
+                                .formatted(broker, now.metadataOffset(broker)),
+                        "flotilla partition explain __cluster_metadata-0 tells whether metadata reaches it"));
+            default -> {
+                if (now.isNothingLeft()) {
+                    findings.add(new Finding(
+                            "Broker %d has an empty replica: the disk that it had was replaced or emptied, or it has never had"
+                                            .formatted(broker)
+                                    + " the partition.",
+                            null));
+                } else if (replica.forgetful()) {
+                    findings.add(new Finding(
+                            "Broker %d has lost what its replica once acknowledged, so it does not vote until it has been"
+                                            .formatted(broker)
+                                    + " taken out of the voters and in again.",
+                            now.halves().stream().allMatch(now::hasMajority)
+                                    ? null
+                                    : "if the disk that it used last is still there, start it on that"));
+                }
+                if (replica.incomplete()) {
+                    findings.add(new Finding(
+                            "Broker %d may lack the newest records that its replica acknowledged before they were on disk"
+                                            .formatted(broker)
+                                    + " (write.caching), as its machine lost power or its disk failed. Until it has caught up with a"
+                                    + " leader, its vote counts only where all voters are there to vote.",
+                            null));
+                }
+                if (replica.loss() != null) {
+                    findings.add(new Finding(
+                            "Broker %d has damaged records that no other replica has: %s"
+                                    .formatted(broker, replica.loss()),
+                            "consumers that fail there go on where they seek to a later offset"));
+                }
+                if (problem != null) {
+                    findings.add(new Finding(
+                            "Broker %d takes no new records when it leads: %s".formatted(broker, problem),
+                            "delete topics or records, or make that disk larger"));
+                }
+            }
+        }
+    }
+}
