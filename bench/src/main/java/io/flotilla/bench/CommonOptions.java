@@ -69,7 +69,7 @@ final class CommonOptions {
             names = "--docs",
             paramLabel = "FILE",
             description = "The page whose parts are made anew; pictures and raw figures go beside it (default:"
-                    + " docs/benchmarks.md of the checkout).")
+                    + " docs/benchmarks.md of the checkout; docs/scaling.md for scale).")
     private Path docs;
 
     @Option(names = "--no-docs", description = "Print only.")
@@ -161,10 +161,15 @@ final class CommonOptions {
 
     /** The page to write; empty for none. */
     Optional<Path> docs(Path home) {
+        return docs(home, "benchmarks.md");
+    }
+
+    /** The page to write, which is {@code defaultPage} in the checkout's docs unless the user names one; empty for none. */
+    Optional<Path> docs(Path home, String defaultPage) {
         if (noDocs) {
             return Optional.empty();
         }
-        return Optional.of(docs == null ? home.resolve("docs").resolve("benchmarks.md") : docs);
+        return Optional.of(docs == null ? home.resolve("docs").resolve(defaultPage) : docs);
     }
 
     /** Names with commas between, each once, in the user's order. */

@@ -22,9 +22,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holds the README's table of APIs to what a broker announces; with {@code -Dflotilla.docs.write=true} writes it anew. */
+/** Checks the API table of the compatibility page against a broker; {@code -Dflotilla.docs.write=true} regenerates it. */
 class SupportedApisTest {
-    private static final Path README = Path.of("..", "README.md");
+    private static final Path PAGE = Path.of("..", "docs", "compatibility.md");
     private static final String BEGIN = "<!-- generated from what a broker announces -->\n";
     private static final String END = "<!-- end of what is generated -->\n";
 
@@ -32,7 +32,7 @@ class SupportedApisTest {
     Path data;
 
     @Test
-    void theReadmeListsWhatABrokerAnnounces() throws Exception {
+    void thePageListsWhatABrokerAnnounces() throws Exception {
         BrokerConfig config = BrokerConfig.of(Map.of(
                 "node.id", "1",
                 "listeners", "PLAINTEXT://127.0.0.1:0",
@@ -45,15 +45,15 @@ class SupportedApisTest {
         } finally {
             broker.shutdown();
         }
-        String text = Files.readString(README);
+        String text = Files.readString(PAGE);
         int from = text.indexOf(BEGIN) + BEGIN.length();
         int to = text.indexOf(END);
         if (Boolean.getBoolean("flotilla.docs.write")) {
-            Files.writeString(README, text.substring(0, from) + table + text.substring(to));
+            Files.writeString(PAGE, text.substring(0, from) + table + text.substring(to));
             return;
         }
         assertThat(text.substring(from, to))
-                .as("README.md; run this test with -Dflotilla.docs.write=true to bring it up to date")
+                .as("docs/compatibility.md; run this test with -Dflotilla.docs.write=true to bring it up to date")
                 .isEqualTo(table);
     }
 

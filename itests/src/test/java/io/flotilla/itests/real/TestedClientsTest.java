@@ -7,21 +7,21 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The README claims no client that no test drives. */
-class ReadmeTest {
+/** The compatibility page claims no client that no test drives. */
+class TestedClientsTest {
     private static final String BEGIN = "<!-- clients and their tests -->";
     private static final String END = "<!-- end of the clients -->";
 
     @Test
     void everyClientListedHasItsTests() throws Exception {
-        String text = Files.readString(Path.of("..", "README.md"));
+        String text = Files.readString(Path.of("..", "docs", "compatibility.md"));
         List<String> rows = text.substring(text.indexOf(BEGIN), text.indexOf(END))
                 .lines()
                 .filter(line -> line.startsWith("| ") && !line.startsWith("| Client"))
                 .toList();
         assertThat(rows).hasSizeGreaterThan(4);
         for (String row : rows) {
-            for (String test : row.split("\\|")[3].trim().split(", ")) {
+            for (String test : row.split("\\|", -1)[3].trim().split(", ", -1)) {
                 Class<?> type = Class.forName(getClass().getPackageName() + "." + test);
                 assertThat(type.getDeclaredMethods())
                         .as(row)

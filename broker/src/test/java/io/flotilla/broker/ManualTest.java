@@ -1,0 +1,79 @@
+package io.flotilla.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Keeps the README and the pages under {@code docs} short and their links intact. */
+class ManualTest {
+    private static final int MAX_WORDS = 4_000;
+    private static final Path README = Path.of("..", "README.md");
+    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path GENERATED_REFERENCE = DOCS.resolve("configuration.md");
+
+    private static final Pattern WORD = Pattern.compile("\\S+");
+    private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
+
+    static List<Path> pages() throws IOException {
+        try (Stream<Path> files = Files.list(DOCS)) {
+            Stream<Path> docs = files.filter(file -> file.toString().endsWith(".md"));
+            return Stream.concat(Stream.of(README), docs.sorted()).toList();
+        }
+    }
+
+    static Stream<Path> writtenPages() throws IOException {
+        return pages().stream().filter(page -> !page.equals(GENERATED_REFERENCE));
+    }
+
+    @ParameterizedTest
+    @MethodSource("writtenPages")
+    void pageIsShort(Path page) throws IOException {
+        assertThat(WORD.matcher(Files.readString(page)).results().count())
+                .as("words in %s; shorten the page or split it by topic", page)
+                .isLessThanOrEqualTo(MAX_WORDS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void linksResolve(Path page) throws IOException {
+        for (String link : find(LOCAL_LINK, page)) {
+            String[] fileAndAnchor = link.split("#", 2);
+            Path target = fileAndAnchor[0].isEmpty() ? page : page.resolveSibling(fileAndAnchor[0]);
+            assertThat(target).as("%s links to %s", page, link).exists();
+            if (fileAndAnchor.length == 2) {
+                assertThat(find(HEADING, target).stream().map(ManualTest::anchor))
+                        .as("%s links to %s", page, link)
+                        .contains(fileAndAnchor[1]);
+            }
+        }
+    }
+
+    @Test
+    void readmeLinksToEveryPage() throws IOException {
+        List<Path> linked =
+                find(LOCAL_LINK, README).stream().map(README::resolveSibling).toList();
+        assertThat(pages()).filteredOn(page -> !page.equals(README)).isSubsetOf(linked);
+    }
+
+    /** Returns the first group of each match outside code blocks. */
+    private static List<String> find(Pattern pattern, Path page) throws IOException {
+        String prose = CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
+        return pattern.matcher(prose).results().map(match -> match.group(1)).toList();
+    }
+
+    /** Returns the anchor that GitHub gives a heading. */
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    }
+}
