@@ -13,6 +13,10 @@ data ClusterBrokerRecord versions 0-1 flexible 0+
   port          int32
   rack          string?
   directories   []uuid  1+ ignorable   # its log directories, by the ids in their meta.properties
+  features      []Feature  1+ tag 0    # what it supports; a broker of format version 1 skips this, and drops it as leader
+    name          string
+    highestLevel  int16
+  holdsLevels   bool       1+ tag 1    # it forbids automatic upgrades of feature levels
 
 # A new topic with its partitions, in order from 0; the preferred leader is the first replica.
 data ClusterTopicRecord versions 0 flexible 0+
@@ -59,3 +63,10 @@ data ClusterBrokerRemovalRecord versions 0 flexible 0+
 # Who votes in the metadata group from now on; all other registered brokers follow it.
 data ClusterVotersRecord versions 0 flexible 0+
   voters        []int32
+
+# All finalized feature levels from now on; replaces the earlier ones. Since format version 2.
+data ClusterFeaturesRecord versions 0 flexible 0+
+  epoch         int64      # how often the levels have changed
+  levels        []Level
+    name        string
+    level       int16

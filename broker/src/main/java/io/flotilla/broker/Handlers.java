@@ -21,6 +21,7 @@ import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.NewLeaders;
 import io.flotilla.broker.api.admin.RemoveRaftVoterHandler;
 import io.flotilla.broker.api.admin.UnregisterBrokerHandler;
+import io.flotilla.broker.api.admin.UpdateFeaturesHandler;
 import io.flotilla.broker.api.admin.VoterChanges;
 import io.flotilla.broker.api.data.DeleteRecordsHandler;
 import io.flotilla.broker.api.data.DescribeProducersHandler;
@@ -189,6 +190,7 @@ final class Handlers {
                 new MetadataBegunHandler(parts.metadataBirth()::begun),
                 new RegisterBrokerHandler(leader),
                 new UnregisterBrokerHandler(leader),
+                new UpdateFeaturesHandler(leader),
                 new ProducerIdBlockHandler(leader));
     }
 }

@@ -3,6 +3,7 @@ package io.flotilla.broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.controller.client.BrokerRegistrar;
+import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RaftCore;
@@ -19,6 +20,7 @@ final class Registration {
     private final BrokerConfig config;
     private final BrokerParts parts;
     private final Consumer<String> onRefusal;
+    private final FeatureSupport support;
     private boolean asking;
     private int unledLooks;
 
@@ -27,6 +29,7 @@ final class Registration {
         this.config = config;
         this.parts = parts;
         this.onRefusal = onRefusal;
+        this.support = FeatureSupport.ofThisRelease(!config.get(BrokerProperties.FEATURE_AUTO_UPGRADE));
     }
 
     /** Asks until there is an answer; completes with the id of the cluster. */
@@ -41,6 +44,8 @@ final class Registration {
                 .port(advertised.port())
                 .rack(config.get(BrokerProperties.BROKER_RACK))
                 .directories(parts.directories().workingIds())
+                .features(support.toList(RegisterBrokerRequest.Feature::new))
+                .holdsLevels(support.holdsLevels())
                 .build();
         return new BrokerRegistrar(parts.metadataLoop(), parts.controller(), request)
                 .register()
@@ -61,11 +66,13 @@ final class Registration {
 
     /**
      * Whether the cluster knows this process and its log directories. A request that an earlier process of this broker made may
-     * have arrived late and have undone the registration; a directory may have failed since.
+     * have arrived late and have undone the registration; a directory may have failed since. A metadata leader of
+     * format version 1 records no feature levels, so this broker asks until a newer one leads.
      */
     private boolean isAsItIs() {
         MetadataImage image = parts.metadata().image();
         return image.isRegistered(config.nodeId(), parts.incarnation())
+                && image.featureSupport(config.nodeId()).equals(support)
                 && image.directories(config.nodeId()).equals(parts.directories().workingIds());
     }
 

@@ -68,6 +68,13 @@ public final class BrokerProperties {
                     + " most of the log, with the second always the leader. The names are those of KIP-392; no class"
                     + " is loaded. Without a value Kafka means the leader.");
 
+    public static final Property<Boolean> FEATURE_AUTO_UPGRADE = Property.bool("feature.auto.upgrade.enable")
+            .byDefault("true")
+            .doc(
+                    "Whether feature levels rise by themselves once every registered broker supports them. While any broker"
+                            + " has `false`, only `kafka-features upgrade` raises them, and until then the cluster can go back"
+                            + " to the previous release.");
+
     // Data directories and threads
 
     public static final Property<String> LOG_DIR = Property.text("log.dir")
@@ -241,7 +248,8 @@ public final class BrokerProperties {
                             ADVERTISED_LISTENERS,
                             METRICS_LISTENER,
                             BROKER_RACK,
-                            REPLICA_SELECTOR)),
+                            REPLICA_SELECTOR,
+                            FEATURE_AUTO_UPGRADE)),
             new Section(
                     "Data directories and threads",
                     List.of(LOG_DIRS, LOG_DIR, NUM_NETWORK_THREADS, NUM_IO_THREADS, NUM_RECOVERY_THREADS)),

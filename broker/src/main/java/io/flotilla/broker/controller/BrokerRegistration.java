@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.Disks;
+import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataState;
@@ -71,10 +72,12 @@ final class BrokerRegistration {
                 records.addAll(beginAnew());
             }
         }
-        if (state.metadataVoters.isEmpty()) {
-            records.add(RecordType.encode(
-                    new ClusterVotersRecord(List.copyOf(config.voters().keySet()))));
+        List<Integer> voters = state.metadataVoters;
+        if (voters.isEmpty()) {
+            voters = List.copyOf(config.voters().keySet());
+            records.add(RecordType.encode(new ClusterVotersRecord(voters)));
         }
+        FeatureSupport support = FeatureSupport.of(request);
         if (isNews(request)) {
             records.add(RecordType.encode(new ClusterBrokerRecord(
                     request.brokerId(),
@@ -82,11 +85,17 @@ final class BrokerRegistration {
                     request.host(),
                     request.port(),
                     request.rack(),
-                    request.directories())));
+                    request.directories(),
+                    support.toList(ClusterBrokerRecord.Feature::new),
+                    support.holdsLevels())));
         }
         if (!state.brokers.containsKey(request.brokerId())) {
             records.addAll(replicasOfOffsets(request.brokerId()));
         }
+        // In the same batch, so that a new cluster is at its highest levels when its last voter becomes ready.
+        records.addAll(new FeatureUpgrades(state, voters, liveness)
+                .including(request.brokerId(), support)
+                .automatic());
         return new Outcome<>(
                 records, RegisterBrokerResponse.builder().clusterId(clusterId).build());
     }
@@ -127,6 +136,7 @@ final class BrokerRegistration {
                     "The data of broker %d belongs to cluster %s, this is cluster %s"
                             .formatted(id, request.clusterId(), state.clusterId));
         }
+        checkLevels(id, FeatureSupport.of(request));
         Long known = state.incarnations.get(id);
         if (known != null && known != request.incarnation() && liveness.isAlive(id, known)) {
             BrokerInfo other = state.brokers.get(id);
@@ -135,6 +145,17 @@ final class BrokerRegistration {
                     "Node id %d belongs to the broker at %s:%d, which is alive; give this broker another node.id"
                             .formatted(id, other.host(), other.port()));
         }
+    }
+
+    private void checkLevels(int broker, FeatureSupport support) {
+        state.features.finalized().forEach((feature, level) -> {
+            if (support.highest(feature) < level) {
+                throw new Refusal(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "Broker " + broker + " is too old: "
+                                + FeatureSupport.shortfall(feature.title(), level, support.highest(feature)));
+            }
+        });
     }
 
     /** Has the cluster forget a broker that nothing hangs on any more. */
@@ -183,6 +204,7 @@ final class BrokerRegistration {
         BrokerInfo asked = new BrokerInfo(request.brokerId(), request.host(), request.port(), request.rack());
         Long incarnation = state.incarnations.get(request.brokerId());
         return !asked.equals(state.brokers.get(request.brokerId()))
+                || !FeatureSupport.of(request).equals(state.featureSupport.get(request.brokerId()))
                 || incarnation == null
                 || incarnation != request.incarnation()
                 || !Set.copyOf(request.directories())

@@ -34,6 +34,8 @@ import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.RemoveRaftVoterResponse;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UnregisterBrokerResponse;
+import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.UpdateFeaturesResponse;
 import io.flotilla.wire.record.Record;
 import java.util.List;
 import java.util.function.Supplier;
@@ -86,6 +88,16 @@ public final class ClusterController implements StateMachine {
     /** A broker that is gone for good. */
     public Outcome<UnregisterBrokerResponse> unregisterBroker(UnregisterBrokerRequest request) {
         return registration().unregister(request.brokerId());
+    }
+
+    /** Raises the feature levels that an operator asks for. */
+    public Outcome<UpdateFeaturesResponse> updateFeatures(UpdateFeaturesRequest request) {
+        return new FeatureUpgrades(state, state.metadataVoters, liveness).update(request);
+    }
+
+    /** Raises the feature levels as far as all brokers support them, unless one holds them. */
+    public Outcome<Void> upgradeFeatures() {
+        return new Outcome<>(new FeatureUpgrades(state, state.metadataVoters, liveness).automatic(), null);
     }
 
     /** A broker is to vote in the metadata group. */

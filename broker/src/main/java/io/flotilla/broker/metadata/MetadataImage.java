@@ -20,6 +20,8 @@ public final class MetadataImage {
     private final TreePMap<Integer, BrokerInfo> brokers;
     private final TreePMap<Integer, Long> incarnations;
     private final TreePMap<Integer, Long> registrations;
+    private final FeatureLevels features;
+    private final TreePMap<Integer, FeatureSupport> featureSupport;
     private final List<Integer> metadataVoters;
     private final TreePMap<Integer, Disks> disks;
     private final TreePMap<String, TopicInfo> topicsByName;
@@ -35,6 +37,8 @@ public final class MetadataImage {
         this.brokers = state.brokers;
         this.incarnations = state.incarnations;
         this.registrations = state.registrations;
+        this.features = state.features;
+        this.featureSupport = state.featureSupport;
         this.metadataVoters = state.metadataVoters;
         this.disks = state.disks;
         this.topicsByName = state.topicsByName;
@@ -74,6 +78,16 @@ public final class MetadataImage {
     /** Offset of the record in which a broker registered last; -1 for one that has not. */
     public long registeredAt(int brokerId) {
         return registrations.getOrDefault(brokerId, -1L);
+    }
+
+    /** The finalized feature levels; they tell which formats may be written and sent. */
+    public FeatureLevels features() {
+        return features;
+    }
+
+    /** The feature levels that a broker registered as supported; {@link FeatureSupport#NONE} for an unknown broker. */
+    public FeatureSupport featureSupport(int brokerId) {
+        return featureSupport.getOrDefault(brokerId, FeatureSupport.NONE);
     }
 
     /** The brokers that vote in the metadata group; empty before the first broker has registered. */

@@ -4,6 +4,7 @@ import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
@@ -40,6 +41,10 @@ public final class MetadataState {
     public TreePMap<Integer, Long> incarnations = TreePMap.empty();
     /** Offsets of the records in which brokers registered last. */
     public TreePMap<Integer, Long> registrations = TreePMap.empty();
+
+    public FeatureLevels features = FeatureLevels.INITIAL;
+    /** Has an entry for each registered broker. */
+    public TreePMap<Integer, FeatureSupport> featureSupport = TreePMap.empty();
 
     public TreePMap<Integer, Disks> disks = TreePMap.empty();
     public TreePMap<String, TopicInfo> topicsByName = TreePMap.empty();
@@ -92,6 +97,8 @@ public final class MetadataState {
             nextProducerId = ids.nextProducerId();
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();
+        } else if (message instanceof ClusterFeaturesRecord levels) {
+            features = FeatureLevels.of(levels);
         }
         offset = record.offset();
     }
@@ -101,6 +108,7 @@ public final class MetadataState {
         brokers = brokers.plus(id, new BrokerInfo(id, record.host(), record.port(), record.rack()));
         incarnations = incarnations.plus(id, record.incarnation());
         registrations = registrations.plus(id, at);
+        featureSupport = featureSupport.plus(id, FeatureSupport.of(record));
         disks = disks.plus(id, disks.getOrDefault(id, Disks.NONE).now(record.directories(), at));
     }
 
@@ -109,6 +117,7 @@ public final class MetadataState {
         brokers = brokers.minus(broker);
         incarnations = incarnations.minus(broker);
         registrations = registrations.minus(broker);
+        featureSupport = featureSupport.minus(broker);
         disks = disks.minus(broker);
     }
 

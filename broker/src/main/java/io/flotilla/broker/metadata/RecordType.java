@@ -5,6 +5,7 @@ import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
@@ -24,7 +25,8 @@ import io.netty.buffer.Unpooled;
  * value  version int16, message in that version
  * </pre>
  *
- * Numbers are for ever. The messages are defined in {@code ClusterRecords.msg}.
+ * Numbers are for ever. The messages are defined in {@code ClusterRecords.msg}. Format version 1 has types 1 to 10; write any
+ * other type, or a newer version of a message, only once {@link FeatureLevels#formatVersion} allows it.
  */
 public enum RecordType {
     CLUSTER_ID(1, ClusterIdRecord.class, ClusterIdRecord.HIGHEST_VERSION, ClusterIdRecord::read),
@@ -50,7 +52,8 @@ public enum RecordType {
             10,
             ClusterBrokerRemovalRecord.class,
             ClusterBrokerRemovalRecord.HIGHEST_VERSION,
-            ClusterBrokerRemovalRecord::read);
+            ClusterBrokerRemovalRecord::read),
+    FEATURES(11, ClusterFeaturesRecord.class, ClusterFeaturesRecord.HIGHEST_VERSION, ClusterFeaturesRecord::read);
 
     private static final RecordType[] TYPES = values();
 

@@ -56,6 +56,7 @@ import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
+import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
@@ -97,6 +98,7 @@ public enum ApiKey {
     LIST_PARTITION_REASSIGNMENTS(ListPartitionReassignmentsRequest.API),
     OFFSET_DELETE(OffsetDeleteRequest.API),
     DESCRIBE_QUORUM(DescribeQuorumRequest.API),
+    UPDATE_FEATURES(UpdateFeaturesRequest.API),
     DESCRIBE_CLUSTER(DescribeClusterRequest.API),
     DESCRIBE_PRODUCERS(DescribeProducersRequest.API),
     UNREGISTER_BROKER(UnregisterBrokerRequest.API),

@@ -1,0 +1,26 @@
+package io.flotilla.broker.api.admin;
+
+import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.UpdateFeaturesResponse;
+import org.jspecify.annotations.NullMarked;
+
+/** UpdateFeatures (KIP-584): raises feature levels. Unlike Kafka, Flotilla refuses every downgrade. */
+@NullMarked
+public final class UpdateFeaturesHandler extends MetadataLeaderHandler<UpdateFeaturesRequest, UpdateFeaturesResponse> {
+    public UpdateFeaturesHandler(MetadataLeader leader) {
+        super(ApiKey.UPDATE_FEATURES, leader, ClusterController::updateFeatures);
+    }
+
+    @Override
+    public UpdateFeaturesResponse error(
+            RequestContext context, UpdateFeaturesRequest request, ErrorCode error, String message) {
+        return UpdateFeaturesResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
+    }
+}

@@ -1,0 +1,55 @@
+package io.flotilla.broker.metadata;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The features whose levels the brokers of a cluster agree on (KIP-584). One constant here adds a feature to registration,
+ * ApiVersions, UpdateFeatures and automatic upgrades; code asks {@link FeatureLevels#level} before it uses the feature.
+ */
+@NullMarked
+public enum Feature {
+    /**
+     * The format of metadata records, peer messages, Raft entries and files. A release that adds any of these raises the highest
+     * level by one, and uses them only from that level on.
+     */
+    FORMAT("flotilla.version", 1, 2),
+
+    /** The Kafka release whose protocol the cluster speaks; 30 is 4.3-IV0. Consoles show it as the cluster's version. */
+    KAFKA_METADATA("metadata.version", 30, 30);
+
+    private final String title;
+    private final int lowest;
+    private final int highest;
+
+    Feature(String title, int lowest, int highest) {
+        this.title = title;
+        this.lowest = lowest;
+        this.highest = highest;
+    }
+
+    /** Returns the feature with this {@link #title}, or null if this release has none. */
+    public static @Nullable Feature titled(String title) {
+        for (Feature feature : values()) {
+            if (feature.title.equals(title)) {
+                return feature;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the name in requests and records. */
+    public String title() {
+        return title;
+    }
+
+    /** Returns the level of a cluster that has finalized none, and of a broker that does not name the feature; 0 means off. */
+    public int lowest() {
+        return lowest;
+    }
+
+    /** Returns the highest level that this release supports. */
+    public int highest() {
+        return highest;
+    }
+}

@@ -1,0 +1,71 @@
+package io.flotilla.broker.metadata;
+
+import io.flotilla.wire.message.ClusterBrokerRecord;
+import io.flotilla.wire.message.RegisterBrokerRequest;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.NullMarked;
+import org.pcollections.TreePMap;
+
+/**
+ * The feature levels that one broker supports, as it registered them. Immutable.
+ *
+ * @param highestLevels by feature name; a newer broker may name features that this release does not know
+ * @param holdsLevels whether the broker forbids automatic upgrades
+ */
+@NullMarked
+public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean holdsLevels) {
+    /** The support of a broker from before feature levels, and of any broker whose registration such a broker recorded. */
+    public static final FeatureSupport NONE = new FeatureSupport(TreePMap.empty(), false);
+
+    public FeatureSupport {
+        highestLevels = TreePMap.fromSortedMap(highestLevels);
+    }
+
+    /** Returns what a broker of this release supports. */
+    public static FeatureSupport ofThisRelease(boolean holdsLevels) {
+        TreePMap<String, Integer> levels = TreePMap.empty();
+        for (Feature feature : Feature.values()) {
+            levels = levels.plus(feature.title(), feature.highest());
+        }
+        return new FeatureSupport(levels, holdsLevels);
+    }
+
+    /** Reads what a broker says in its registration. */
+    public static FeatureSupport of(RegisterBrokerRequest request) {
+        TreePMap<String, Integer> levels = TreePMap.empty();
+        for (RegisterBrokerRequest.Feature feature : request.features()) {
+            levels = levels.plus(feature.name(), (int) feature.highestLevel());
+        }
+        return new FeatureSupport(levels, request.holdsLevels());
+    }
+
+    /** Reads what the metadata log says of a broker. */
+    public static FeatureSupport of(ClusterBrokerRecord record) {
+        TreePMap<String, Integer> levels = TreePMap.empty();
+        for (ClusterBrokerRecord.Feature feature : record.features()) {
+            levels = levels.plus(feature.name(), (int) feature.highestLevel());
+        }
+        return new FeatureSupport(levels, record.holdsLevels());
+    }
+
+    /** Returns the highest level of a feature that the broker supports. */
+    public int highest(Feature feature) {
+        return highestLevels.getOrDefault(feature.title(), feature.lowest());
+    }
+
+    /** Returns the highest levels as elements of a message, for example {@code toList(ClusterBrokerRecord.Feature::new)}. */
+    public <T> List<T> toList(BiFunction<String, Short, T> element) {
+        return highestLevels.entrySet().stream()
+                .map(level -> element.apply(level.getKey(), level.getValue().shortValue()))
+                .toList();
+    }
+
+    /** Explains to an operator that a broker does not support a finalized level. */
+    public static String shortfall(String feature, int finalized, int supported) {
+        return ("the cluster has finalized %s=%d, and the broker supports only levels up to %d. Levels never fall;"
+                        + " install a newer release on this broker")
+                .formatted(feature, finalized, supported);
+    }
+}
