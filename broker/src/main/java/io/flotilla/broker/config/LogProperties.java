@@ -59,6 +59,26 @@ public final class LogProperties {
             .doc(
                     "How batches are stored: producer keeps them as they come; anything else has the leader compress them.");
 
+    public static final Property<Integer> GZIP_LEVEL = Property.integer("compression.gzip.level")
+            .range(-1, 9)
+            .byDefault("-1")
+            .changeable()
+            .doc(
+                    "With compression.type=gzip: the level at which the leader recompresses batches; -1 is zlib's default.");
+
+    public static final Property<Integer> LZ4_LEVEL = Property.integer("compression.lz4.level")
+            .range(1, 17)
+            .byDefault("9")
+            .changeable()
+            .doc(
+                    "With compression.type=lz4: the level at which the leader recompresses batches; 9 selects the fast compressor.");
+
+    public static final Property<Integer> ZSTD_LEVEL = Property.integer("compression.zstd.level")
+            .range(-131072, 22)
+            .byDefault("3")
+            .changeable()
+            .doc("With compression.type=zstd: the level at which the leader recompresses batches.");
+
     public static final Property<Long> LOG_TIMESTAMP_BEFORE_MAX_MS = Property.longInteger(
                     "log.message.timestamp.before.max.ms")
             .range(0, LONG_MAX)

@@ -11,6 +11,7 @@ import java.util.Map;
  * @param delete cleanup.policy has delete
  * @param compact cleanup.policy has compact
  * @param compression how batches are to be compressed; null: as they come
+ * @param compressionLevel the compression.*.level of that codec; 0 if it has none
  * @param logAppendTime the leader's time counts, not the producer's
  * @param linearizableReads follower.read is linearizable
  * @param minDirtyRatio min.cleanable.dirty.ratio, 0 to 1
@@ -28,6 +29,7 @@ public record TopicConfig(
         long fileDeleteDelayMs,
         int maxMessageBytes,
         Compression compression,
+        int compressionLevel,
         boolean logAppendTime,
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,
@@ -58,6 +60,7 @@ public record TopicConfig(
                 TopicProperties.FILE_DELETE_DELAY_MS.value(topic, layers),
                 TopicProperties.MAX_MESSAGE_BYTES.value(topic, layers),
                 compression(TopicProperties.COMPRESSION_TYPE.value(topic, layers)),
+                compressionLevel(topic, layers),
                 TopicProperties.MESSAGE_TIMESTAMP_TYPE.value(topic, layers).equals("LogAppendTime"),
                 TopicProperties.TIMESTAMP_BEFORE_MAX_MS.value(topic, layers),
                 TopicProperties.TIMESTAMP_AFTER_MAX_MS.value(topic, layers),
@@ -68,6 +71,15 @@ public record TopicConfig(
                 TopicProperties.MAX_COMPACTION_LAG_MS.value(topic, layers),
                 TopicProperties.DELETE_RETENTION_MS.value(topic, layers),
                 layers.value(LogProperties.PRODUCER_ID_EXPIRATION_MS));
+    }
+
+    private static int compressionLevel(Map<String, String> topic, ConfigLayers layers) {
+        return switch (TopicProperties.COMPRESSION_TYPE.value(topic, layers)) {
+            case "gzip" -> TopicProperties.GZIP_LEVEL.value(topic, layers);
+            case "lz4" -> TopicProperties.LZ4_LEVEL.value(topic, layers);
+            case "zstd" -> TopicProperties.ZSTD_LEVEL.value(topic, layers);
+            default -> 0;
+        };
     }
 
     private static Compression compression(String type) {

@@ -27,7 +27,6 @@ public final class TopicProperties {
     private static final Pattern THROTTLED_REPLICAS = Pattern.compile("\\*|(\\d+:\\d+(,\\d+:\\d+)*)?");
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 3_600_000;
-    private static final String LEVEL_DOC = "Accepted, without effect: leaders compress at the level that is usual.";
 
     // Cleanup and retention
 
@@ -163,14 +162,12 @@ public final class TopicProperties {
                                     + " those anew that come otherwise, which costs its processor and delays other requests."),
             as(LogProperties.COMPRESSION_TYPE));
 
-    public static final TopicProperty<Integer> GZIP_LEVEL = accepted(
-            integer("compression.gzip.level").range(-1, 9).byDefault("-1").doc(LEVEL_DOC));
-
-    public static final TopicProperty<Integer> LZ4_LEVEL = accepted(
-            integer("compression.lz4.level").range(1, 17).byDefault("9").doc(LEVEL_DOC));
-
-    public static final TopicProperty<Integer> ZSTD_LEVEL = accepted(
-            integer("compression.zstd.level").range(-131072, 22).byDefault("3").doc(LEVEL_DOC));
+    public static final TopicProperty<Integer> GZIP_LEVEL =
+            effective(LogProperties.GZIP_LEVEL, as(LogProperties.GZIP_LEVEL));
+    public static final TopicProperty<Integer> LZ4_LEVEL =
+            effective(LogProperties.LZ4_LEVEL, as(LogProperties.LZ4_LEVEL));
+    public static final TopicProperty<Integer> ZSTD_LEVEL =
+            effective(LogProperties.ZSTD_LEVEL, as(LogProperties.ZSTD_LEVEL));
 
     public static final TopicProperty<String> MESSAGE_TIMESTAMP_TYPE = effective(
             oneOf("message.timestamp.type", "CreateTime", "LogAppendTime")

@@ -7,12 +7,13 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.BatchLimits;
+import io.flotilla.wire.record.Compression;
 import io.netty.buffer.ByteBufAllocator;
 
 /** What any thread may ask of a {@link Replica}: what its loop last published. Only that loop writes the fields. */
 public abstract class ReplicaView implements LedPartition {
-    /** Compressed batches are opened only to look for keys; none may unfold into more than this. */
-    private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
+    /** How many times {@code max.message.bytes} a batch may decompress to, where that is above the usual limit. */
+    private static final long MAX_EXPANSION = 64;
 
     final PartitionId id;
     final String name;
@@ -150,6 +151,12 @@ public abstract class ReplicaView implements LedPartition {
                 changed.compact(),
                 changed.logAppendTime() ? Long.MAX_VALUE : changed.timestampBeforeMaxMs(),
                 changed.logAppendTime() ? Long.MAX_VALUE : changed.timestampAfterMaxMs(),
-                MAX_DECOMPRESSED_BYTES);
+                maxDecompressedBytes(changed));
+    }
+
+    /** Bounds the time that one batch holds an event loop. Compaction must be able to buffer a batch's records. */
+    private static int maxDecompressedBytes(TopicConfig config) {
+        long scaled = config.compact() ? 0 : Math.min(MAX_EXPANSION * config.maxMessageBytes(), Integer.MAX_VALUE);
+        return (int) Math.max(Compression.MAX_BUFFERED_BYTES, scaled);
     }
 }

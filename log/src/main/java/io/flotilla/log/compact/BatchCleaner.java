@@ -16,12 +16,10 @@ import java.util.function.Predicate;
  * Decides what of a batch stays. A record stays if it is the newest of its key, as far as the map of keys reaches, and all
  * after that. A tombstone that is the newest stays for a time: its batch is given the end of that time when this log's
  * compaction meets it first (KIP-534), and then until every replica has it and nothing that it deletes, for one that lacks it would keep that.
- * Records without a key cannot be the newest of anything and go, as in Kafka. A batch that cannot be opened stays: a topic that was not always
- * compacted may have one, as compressed batches are stored as they came. Not thread-safe.
+ * Records without a key cannot be the newest of anything and go, as in Kafka. A batch that cannot be opened stays: it is
+ * too large, or from a version that stored compressed batches unchecked. Not thread-safe.
  */
 final class BatchCleaner {
-    /** No batch may unfold into more than this. */
-    private static final int MOST_DECOMPRESSED_BYTES = 64 << 20;
 
     private final CompactionPlan plan;
     private final KeyOffsets keys;
@@ -92,7 +90,7 @@ final class BatchCleaner {
                                 batch.buffer(),
                                 batch.recordsPosition(),
                                 batch.recordsSizeInBytes(),
-                                MOST_DECOMPRESSED_BYTES);
+                                Compression.MAX_BUFFERED_BYTES);
     }
 
     /** Passes the records of a batch until one is refused; whether all were taken. */

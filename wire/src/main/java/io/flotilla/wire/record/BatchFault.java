@@ -44,7 +44,7 @@ public enum BatchFault {
     MALFORMED_RECORDS(KafkaCode.INVALID_RECORD),
     /** A record without a key for a compacted topic. */
     KEY_MISSING(KafkaCode.INVALID_RECORD),
-    /** A timestamp too far from now, negative, or said to be the broker's. */
+    /** A timestamp too far from now, or said to be the broker's. */
     INVALID_TIMESTAMP(KafkaCode.INVALID_TIMESTAMP);
 
     private final short kafkaCode;

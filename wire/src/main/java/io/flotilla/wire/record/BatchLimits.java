@@ -4,11 +4,10 @@ package io.flotilla.wire.record;
  * What a topic's configuration asks of a batch.
  *
  * @param maxMessageBytes {@code max.message.bytes}: the largest batch, compressed and with its header
- * @param requireKeys every record needs a key, as in a topic with {@code cleanup.policy=compact}; compressed batches are
- *     decompressed to see
+ * @param requireKeys every record needs a key, as in a topic with {@code cleanup.policy=compact}
  * @param timestampBeforeMaxMs {@code message.timestamp.before.max.ms}: how old a record may be
  * @param timestampAfterMaxMs {@code message.timestamp.after.max.ms}: how far in the future a record may be
- * @param maxDecompressedBytes where a batch must be decompressed, into no more than this
+ * @param maxDecompressedBytes the limit for the records of a compressed batch, once decompressed
  */
 public record BatchLimits(
         int maxMessageBytes,

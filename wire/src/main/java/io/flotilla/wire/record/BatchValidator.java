@@ -5,20 +5,22 @@ import io.flotilla.wire.record.BatchCheck.Rejected;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Judges the records of one partition in a Produce request: exactly one batch, whole, undamaged, a client's to write, within
- * the topic's limits. Reusable and not thread-safe: one per event loop. A good batch costs no allocation, unless keys must
- * be looked for in compressed records.
+ * the topic's limits. Reusable and not thread-safe: one per event loop. A good uncompressed batch costs no allocation.
  *
- * <p>Records of an uncompressed batch are walked. Those of a compressed batch are believed, as the CRC vouches for them
- * and decompression is the consumer's work, unless the topic requires keys, limits the age of records, or the header tells of
- * a time that the topic does not take or that cannot be the records' largest: retention and searches by time go by that.
+ * <p>Every record is checked, as in Kafka. Compressed records are decompressed as a stream and never held in memory together.
  */
 public final class BatchValidator {
+    private static final int WINDOW_BYTES = 32 << 10;
+
+    private final byte[] window = new byte[WINDOW_BYTES];
     private final BatchCursor batches = new BatchCursor();
     private final RecordCursor records = new RecordCursor();
     private long maxTimestamp;
+    private boolean misnumbered;
 
     /**
      * Validates the readable bytes of a buffer.
@@ -44,11 +46,19 @@ public final class BatchValidator {
     }
 
     /**
-     * The largest timestamp of the batch last found valid: of its records if they were walked, else as its header states.
+     * The largest record timestamp of the batch last found valid; -1 if all lie before 1970, as in Kafka.
      * If it differs from the header's, {@link RecordBatch#setMaxTimestamp} puts that right.
      */
     public long maxTimestamp() {
         return maxTimestamp;
+    }
+
+    /**
+     * Whether the batch last found valid is compressed and its records' offsets do not count up from 0. Some old clients send such
+     * batches and Kafka accepts them; {@link Recompression} must renumber the records before the batch is stored.
+     */
+    public boolean isMisnumbered() {
+        return misnumbered;
     }
 
     private BatchCheck checkFrame(ByteBuf buffer) {
@@ -137,41 +147,18 @@ public final class BatchValidator {
     }
 
     private BatchCheck checkRecords(RecordBatch batch, BatchLimits limits, long now) {
-        maxTimestamp = batch.maxTimestamp();
+        misnumbered = false;
         if (batch.compressionId() == Compression.NONE.id()) {
-            return walk(records.wrap(batch), batch.position(), limits, now);
+            return walk(records.wrap(batch), batch.position(), false, limits, now);
         }
-        if (isToBeBelieved(batch, limits, now)) {
-            return BatchCheck.VALID;
-        }
-        ByteBuf body;
-        try {
-            body = batch.compression()
-                    .decompress(
-                            batch.buffer(),
-                            batch.recordsPosition(),
-                            batch.recordsSizeInBytes(),
-                            limits.maxDecompressedBytes());
+        try (RecordStream stream = new RecordStream(batch, limits.maxDecompressedBytes(), window)) {
+            return walk(records.wrap(batch, stream), -RecordBatch.HEADER_BYTES, true, limits, now);
         } catch (InvalidBatchException e) {
             return reject(e.fault(), RecordBatch.HEADER_BYTES, e.getMessage());
         }
-        try {
-            return walk(records.wrap(batch, body), body.readerIndex() - RecordBatch.HEADER_BYTES, limits, now);
-        } finally {
-            body.release();
-        }
     }
 
-    /** Whether a compressed batch need not be opened: nothing is asked of its records that the header does not answer. */
-    private static boolean isToBeBelieved(RecordBatch batch, BatchLimits limits, long now) {
-        return !limits.requireKeys()
-                && limits.timestampBeforeMaxMs() == Long.MAX_VALUE
-                && !isOutside(batch.baseTimestamp(), limits, now)
-                && !isOutside(batch.maxTimestamp(), limits, now)
-                && batch.maxTimestamp() >= Math.max(batch.baseTimestamp(), 0);
-    }
-
-    private BatchCheck walk(RecordCursor cursor, int origin, BatchLimits limits, long now) {
+    private BatchCheck walk(RecordCursor cursor, int origin, boolean compressed, BatchLimits limits, long now) {
         long max = RecordBatch.NO_TIMESTAMP;
         RecordFaults faults = null;
         while (true) {
@@ -184,7 +171,10 @@ public final class BatchValidator {
                 return rejectRecord(cursor, origin, cursor.problem());
             }
             if (cursor.offsetDelta() != cursor.index()) {
-                return rejectRecord(cursor, origin, "offset delta " + cursor.offsetDelta());
+                if (!compressed) {
+                    return rejectRecord(cursor, origin, "offset delta " + cursor.offsetDelta());
+                }
+                misnumbered = true;
             }
             boolean keyMissing = limits.requireKeys() && !cursor.hasKey();
             if (keyMissing || isOutside(cursor.timestamp(), limits, now)) {
@@ -203,9 +193,7 @@ public final class BatchValidator {
         if (timestamp == RecordBatch.NO_TIMESTAMP) {
             return false;
         }
-        return timestamp < 0
-                || now - timestamp > limits.timestampBeforeMaxMs()
-                || timestamp - now > limits.timestampAfterMaxMs();
+        return now - timestamp > limits.timestampBeforeMaxMs() || timestamp - now > limits.timestampAfterMaxMs();
     }
 
     private static Rejected reject(BatchFault fault, int position, String reason) {
@@ -235,21 +223,20 @@ public final class BatchValidator {
         }
 
         void keyMissing(int index) {
-            add(index, "a compacted topic needs a key in every record");
+            add(index, () -> "a compacted topic needs a key in every record");
         }
 
         void badTimestamp(int index, long timestamp, BatchLimits limits, long now) {
             time = true;
-            add(
-                    index,
-                    "timestamp %d is not from %d ms before to %d ms after %d"
-                            .formatted(timestamp, limits.timestampBeforeMaxMs(), limits.timestampAfterMaxMs(), now));
+            add(index, () -> "timestamp %d is not from %d ms before to %d ms after %d"
+                    .formatted(timestamp, limits.timestampBeforeMaxMs(), limits.timestampAfterMaxMs(), now));
         }
 
-        private void add(int index, String reason) {
+        /** The reason is formatted only if it is kept: a small compressed batch can hold millions of records. */
+        private void add(int index, Supplier<String> reason) {
             count++;
             if (records.size() < MOST) {
-                records.add(new RecordFault(index, reason));
+                records.add(new RecordFault(index, reason.get()));
             }
         }
 

@@ -1,17 +1,22 @@
 package io.flotilla.wire.record;
 
+import com.github.luben.zstd.RecyclingBufferPool;
+import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
-import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameInputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
+import net.jpountz.xxhash.XXHashFactory;
 import org.xerial.snappy.SnappyOutputStream;
 
 /**
@@ -27,8 +32,8 @@ public enum Compression {
         }
 
         @Override
-        OutputStream writer(OutputStream out) {
-            return out;
+        void write(ByteBuf source, ByteBuf target, int level) {
+            target.writeBytes(source);
         }
     },
     /** RFC 1952. */
@@ -39,8 +44,12 @@ public enum Compression {
         }
 
         @Override
-        OutputStream writer(OutputStream out) throws IOException {
-            return new GZIPOutputStream(out, CHUNK_BYTES);
+        void write(ByteBuf source, ByteBuf target, int level) throws IOException {
+            Compression.copy(source, new GZIPOutputStream(new ByteBufOutputStream(target), CHUNK_BYTES) {
+                {
+                    def.setLevel(level);
+                }
+            });
         }
     },
     /** Snappy blocks in the framing of snappy-java; read also without framing, as librdkafka writes it. */
@@ -51,8 +60,8 @@ public enum Compression {
         }
 
         @Override
-        OutputStream writer(OutputStream out) {
-            return new SnappyOutputStream(out);
+        void write(ByteBuf source, ByteBuf target, int level) throws IOException {
+            Compression.copy(source, new SnappyOutputStream(new ByteBufOutputStream(target)));
         }
     },
     /** One LZ4 frame of independent blocks. */
@@ -63,30 +72,54 @@ public enum Compression {
         }
 
         @Override
-        OutputStream writer(OutputStream out) throws IOException {
-            return new LZ4FrameOutputStream(
-                    out, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB, LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE);
+        void write(ByteBuf source, ByteBuf target, int level) throws IOException {
+            // As in Kafka, the default level selects the fast compressor and every other level the thorough one.
+            LZ4Factory lz4 = LZ4Factory.fastestInstance();
+            Compression.copy(
+                    source,
+                    new LZ4FrameOutputStream(
+                            new ByteBufOutputStream(target),
+                            LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
+                            UNKNOWN_SIZE,
+                            level == defaultLevel() ? lz4.fastCompressor() : lz4.highCompressor(level),
+                            XXHashFactory.fastestInstance().hash32(),
+                            LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE));
         }
     },
     /** RFC 8878. */
     ZSTD {
         @Override
         InputStream reader(ByteBuf compressed, int maxBytes) throws IOException {
-            return new ZstdInputStreamNoFinalizer(new ByteBufInputStream(compressed));
+            return new ZstdInputStreamNoFinalizer(new ByteBufInputStream(compressed), RecyclingBufferPool.INSTANCE);
         }
 
         @Override
-        OutputStream writer(OutputStream out) throws IOException {
-            return new ZstdOutputStreamNoFinalizer(out);
+        void write(ByteBuf source, ByteBuf target, int level) {
+            // In one call: without the input's size, high levels allocate hundreds of megabytes for each batch.
+            target.writeBytes(Zstd.compress(ByteBufUtil.getBytes(source), level));
         }
     };
 
+    /** The limit for code that holds all records of a batch in memory, in decompressed bytes. */
+    public static final int MAX_BUFFERED_BYTES = 64 << 20;
+
+    private static final long UNKNOWN_SIZE = -1;
     private static final int CHUNK_BYTES = 8 * 1024;
     private static final Compression[] BY_ID = values();
 
     /** The id in the attributes of a batch. */
     public int id() {
         return ordinal();
+    }
+
+    /** The default of Kafka's {@code compression.*.level}; 0 for codecs without levels. */
+    public int defaultLevel() {
+        return switch (this) {
+            case GZIP -> Deflater.DEFAULT_COMPRESSION;
+            case LZ4 -> 9;
+            case ZSTD -> 3;
+            case NONE, SNAPPY -> 0;
+        };
     }
 
     /** Whether an id has a meaning. */
@@ -134,31 +167,50 @@ public enum Compression {
             throw e;
         } catch (IOException | RuntimeException | StackOverflowError e) {
             // The JDK's reader of GZIP goes one call deeper for each empty member.
-            throw new InvalidBatchException(
-                    BatchFault.DECOMPRESSION_FAILED, "%s data does not decompress: %s".formatted(this, e), e);
+            throw failure(e);
         } finally {
             if (!done) {
                 target.release();
             }
         }
         if (!done) {
-            throw new InvalidBatchException(
-                    BatchFault.DECOMPRESSED_TOO_LARGE,
-                    "%s data of %d bytes decompresses to more than %d".formatted(this, length, maxBytes));
+            throw tooLarge(length, maxBytes);
         }
         return target;
     }
 
-    /** Compresses all readable bytes of one buffer to the end of another. */
+    InvalidBatchException failure(Throwable cause) {
+        return new InvalidBatchException(
+                BatchFault.DECOMPRESSION_FAILED, "%s data does not decompress: %s".formatted(this, cause), cause);
+    }
+
+    InvalidBatchException tooLarge(int length, int maxBytes) {
+        return new InvalidBatchException(
+                BatchFault.DECOMPRESSED_TOO_LARGE,
+                "%s data of %d bytes decompresses to more than %d".formatted(this, length, maxBytes));
+    }
+
+    /** Compresses all readable bytes of one buffer to the end of another, at the default level. */
     void compress(ByteBuf source, ByteBuf target) {
-        try (OutputStream writer = writer(new ByteBufOutputStream(target))) {
-            source.readBytes(writer, source.readableBytes());
+        compress(source, target, defaultLevel());
+    }
+
+    /** Compresses all readable bytes of one buffer to the end of another. Codecs without levels ignore the level. */
+    void compress(ByteBuf source, ByteBuf target, int level) {
+        try {
+            write(source, target, level);
         } catch (IOException e) {
             throw new IllegalStateException(this + " failed to compress into memory", e);
         }
     }
 
+    private static void copy(ByteBuf source, OutputStream writer) throws IOException {
+        try (writer) {
+            source.readBytes(writer, source.readableBytes());
+        }
+    }
+
     abstract InputStream reader(ByteBuf compressed, int maxBytes) throws IOException;
 
-    abstract OutputStream writer(OutputStream out) throws IOException;
+    abstract void write(ByteBuf source, ByteBuf target, int level) throws IOException;
 }

@@ -30,7 +30,7 @@ public final class KeptRecords {
             while (cursor.next() == RecordCursor.Step.RECORD) {
                 if (kept.get(cursor.index())) {
                     newest = Math.max(newest, cursor.timestamp());
-                    cursor.writeTo(records, batch.baseTimestamp() - base);
+                    cursor.writeTo(records, batch.baseTimestamp() - base, cursor.offsetDelta());
                 }
             }
             if (cursor.problem() != null) {

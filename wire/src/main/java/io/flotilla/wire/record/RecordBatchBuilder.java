@@ -116,9 +116,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
         if (buffer == null) {
             throw new IllegalStateException("the batch is built already");
         }
-        if (timestamp < RecordBatch.NO_TIMESTAMP) {
-            throw new IllegalArgumentException("negative timestamp " + timestamp);
-        }
+
         if (count == 0) {
             baseTimestamp = timestamp;
         }

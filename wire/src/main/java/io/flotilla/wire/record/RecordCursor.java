@@ -41,6 +41,9 @@ public final class RecordCursor {
     private static final int FEW_AHEAD = 128;
 
     private ByteBuf body;
+    /** Replaces the body while compressed records are walked; else null. */
+    private RecordStream stream;
+
     private final byte[] ahead = new byte[MOST_AHEAD];
     /** Index in the body of the first byte that was taken ahead. */
     private int aheadFrom;
@@ -89,8 +92,20 @@ public final class RecordCursor {
         return wrap(batch, body, body.readerIndex(), body.writerIndex());
     }
 
+    /**
+     * Starts over at records that are decompressed during the walk. Keys, values and headers cannot be read then, and {@link #next}
+     * throws what the stream throws.
+     */
+    RecordCursor wrap(RecordBatch batch, RecordStream records) {
+        wrap(batch, null, 0, Integer.MAX_VALUE);
+        stream = records;
+        aheadLimit = MOST_AHEAD;
+        return this;
+    }
+
     private RecordCursor wrap(RecordBatch batch, ByteBuf body, int from, int to) {
         this.body = body;
+        this.stream = null;
         this.end = to;
         this.count = batch.recordCount();
         this.baseOffset = batch.baseOffset();
@@ -111,7 +126,8 @@ public final class RecordCursor {
         }
         if (index + 1 >= count) {
             position = at();
-            return at() == end ? Step.END : malformed("bytes left after the last record");
+            boolean ends = stream == null ? at() == end : stream.endsAt(at());
+            return ends ? Step.END : malformed("bytes left after the last record");
         }
         index++;
         position = at();
@@ -233,14 +249,14 @@ public final class RecordCursor {
         return new Record(offset(), timestamp, key(), value(), headers());
     }
 
-    /** Writes the record as it stands, for a batch whose base timestamp is less than this one's by so many milliseconds. */
-    void writeTo(ByteBuf out, long timestampShift) {
+    /** Writes the record with an offset delta, for a batch whose base timestamp is less than this one's by so many milliseconds. */
+    void writeTo(ByteBuf out, long timestampShift, int newOffsetDelta) {
         long delta = timestampDelta + timestampShift;
-        int size = 1 + Varints.sizeOfLong(delta) + Varints.sizeOfInt(offsetDelta) + at() - contentPosition;
+        int size = 1 + Varints.sizeOfLong(delta) + Varints.sizeOfInt(newOffsetDelta) + at() - contentPosition;
         Varints.writeInt(out, size);
         out.writeByte(attributes);
         Varints.writeLong(out, delta);
-        Varints.writeInt(out, offsetDelta);
+        Varints.writeInt(out, newOffsetDelta);
         out.writeBytes(body, contentPosition, at() - contentPosition);
     }
 
@@ -283,8 +299,12 @@ public final class RecordCursor {
 
     private void takeAhead() {
         moveTo(at());
-        aheadSize = Math.min(aheadLimit, end - aheadFrom);
-        body.getBytes(aheadFrom, ahead, 0, aheadSize);
+        if (stream == null) {
+            aheadSize = Math.min(aheadLimit, end - aheadFrom);
+            body.getBytes(aheadFrom, ahead, 0, aheadSize);
+        } else {
+            aheadSize = stream.read(aheadFrom, ahead, aheadLimit);
+        }
     }
 
     /** A length of which every negative value means null, as Kafka reads it. */

@@ -151,7 +151,8 @@ class BatchValidatorTest {
     void refusesABatchOverTheLimit() {
         ByteBuf bytes = producerBatch(Compression.ZSTD, 10);
         int size = bytes.readableBytes();
-        assertThat(validator.validate(bytes, BatchLimits.ofSize(size, 0), NOW)).isEqualTo(BatchCheck.VALID);
+        assertThat(validator.validate(bytes, BatchLimits.ofSize(size, 1 << 20), NOW))
+                .isEqualTo(BatchCheck.VALID);
         assertRejected(bytes, BatchLimits.ofSize(size - 1, 0), BatchFault.TOO_LARGE);
     }
 
@@ -180,24 +181,6 @@ class BatchValidatorTest {
     }
 
     @Test
-    void whereKeysAreLookedForCompressedRecordsAreJudgedToo() {
-        ByteBuf bomb =
-                plain(builder -> builder.compression(Compression.ZSTD).append(NOW, new byte[1], new byte[5 << 20]));
-        assertThat(validator.validate(bomb, BatchLimits.ofSize(1 << 20, 1 << 20), NOW))
-                .isEqualTo(BatchCheck.VALID);
-        assertRejected(bomb, KEYS, BatchFault.DECOMPRESSED_TOO_LARGE);
-
-        ByteBuf noise = producerBatch(Compression.LZ4, 10);
-        noise.setInt(RecordBatch.HEADER_BYTES, 0);
-        assertRejected(resealed(noise), KEYS, BatchFault.DECOMPRESSION_FAILED);
-
-        ByteBuf miscounted = producerBatch(Compression.GZIP, 10);
-        miscounted.setInt(RecordBatch.RECORD_COUNT, 9);
-        miscounted.setInt(RecordBatch.LAST_OFFSET_DELTA, 8);
-        assertRejected(resealed(miscounted), KEYS, BatchFault.MALFORMED_RECORDS);
-    }
-
-    @Test
     void timestampsMustBeNearNowAndTheProducers() {
         for (long bad : new long[] {NOW - 1001, NOW + 1001, 0, Long.MAX_VALUE}) {
             ByteBuf first = plain(builder -> builder.append(bad, "k", "v").append(NOW, "k", "v"));
@@ -215,6 +198,17 @@ class BatchValidatorTest {
         }
         assertHeader(BatchFault.INVALID_TIMESTAMP, bytes -> bytes.setShort(RecordBatch.ATTRIBUTES, 8));
         assertHeader(BatchFault.INVALID_TIMESTAMP, bytes -> bytes.setLong(RecordBatch.BASE_TIMESTAMP, -2));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Compression.class)
+    void timestampsBefore1970AreAccepted(Compression compression) {
+        ByteBuf bytes = plain(builder -> builder.compression(compression).append(-86_400_000, "k", "v"));
+        BatchLimits defaults = new BatchLimits(1 << 20, false, Long.MAX_VALUE, 3_600_000, 1 << 20);
+
+        assertThat(validator.validate(bytes, defaults, NOW)).isEqualTo(BatchCheck.VALID);
+        assertThat(validator.maxTimestamp()).isEqualTo(RecordBatch.NO_TIMESTAMP);
+        assertRejected(bytes, LIMITS, BatchFault.INVALID_TIMESTAMP);
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RecompressionTest {
@@ -41,7 +42,7 @@ class RecompressionTest {
     void changesTheCompressionAndNothingElse(Compression from) {
         RecordBatch before = new RecordBatch().wrap(batch(from), 0);
         for (Compression to : Compression.values()) {
-            ByteBuf bytes = Recompression.recompress(ALLOCATOR, before, to, 1 << 20);
+            ByteBuf bytes = Recompression.recompress(ALLOCATOR, before, to, to.defaultLevel(), 1 << 20);
             RecordBatch after = new RecordBatch().wrap(bytes, 0);
             assertThat(after.isCrcValid()).isTrue();
             assertThat(after.sizeInBytes()).isEqualTo(bytes.readableBytes());
@@ -52,10 +53,22 @@ class RecompressionTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"GZIP, 1, 9", "LZ4, 9, 17", "ZSTD, -100, 22"})
+    void theLevelDecidesTheSize(Compression codec, int fast, int thorough) {
+        RecordBatch plain = new RecordBatch().wrap(RecordFixtures.producerBatch(Compression.NONE, 2000), 0);
+        ByteBuf large = RecordFixtures.unowned(Recompression.recompress(ALLOCATOR, plain, codec, fast, 1 << 20));
+        ByteBuf small = RecordFixtures.unowned(Recompression.recompress(ALLOCATOR, plain, codec, thorough, 1 << 20));
+
+        assertThat(small.readableBytes()).isLessThan(large.readableBytes());
+        assertThat(RecordFixtures.kafkaView(large)).hasSize(2000);
+        assertThat(RecordFixtures.kafkaView(small)).hasSize(2000);
+    }
+
     @Test
     void refusesWhatUnfoldsTooFar() {
         RecordBatch batch = new RecordBatch().wrap(batch(Compression.ZSTD), 0);
-        assertThatThrownBy(() -> Recompression.recompress(ALLOCATOR, batch, Compression.LZ4, 100))
+        assertThatThrownBy(() -> Recompression.recompress(ALLOCATOR, batch, Compression.LZ4, 9, 100))
                 .isInstanceOfSatisfying(InvalidBatchException.class, e -> assertThat(e.fault())
                         .isEqualTo(BatchFault.DECOMPRESSED_TOO_LARGE));
     }
@@ -64,7 +77,7 @@ class RecompressionTest {
     void runningOutOfMemoryLosesNone() {
         RecordBatch batch = new RecordBatch().wrap(batch(Compression.ZSTD), 0);
         long before = ALLOCATOR.metric().usedHeapMemory();
-        assertThatThrownBy(() -> Recompression.recompress(new ScarceAllocator(0), batch, Compression.LZ4, 1 << 20))
+        assertThatThrownBy(() -> Recompression.recompress(new ScarceAllocator(0), batch, Compression.LZ4, 9, 1 << 20))
                 .isInstanceOf(OutOfMemoryError.class);
         assertThat(ALLOCATOR.metric().usedHeapMemory()).isEqualTo(before);
     }

@@ -96,7 +96,6 @@ class RecordBatchBuilderTest {
     void misuseIsRefused() {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(allocator)) {
             assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(() -> builder.append(-2, "k", "v")).isInstanceOf(IllegalArgumentException.class);
             builder.append(-1, "k", "v").build().release();
             assertThatThrownBy(builder::build).isInstanceOf(IllegalStateException.class);
             assertThatThrownBy(() -> builder.append(NOW, "k", "v")).isInstanceOf(IllegalStateException.class);

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
@@ -107,7 +108,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         Replica replica = found.replica();
         ByteBuf batch;
         try {
-            batch = toStore(partition.records(), replica);
+            batch = toStore(partition.records(), replica, VALIDATORS.get().isMisnumbered());
         } catch (InvalidBatchException e) {
             answers.set(
                     slot,
@@ -155,14 +156,17 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
      *
      * @throws InvalidBatchException if it does not decompress, or is too large then
      */
-    private static ByteBuf toStore(ByteBuf records, Replica replica) {
-        Compression wanted = replica.config().compression();
+    private static ByteBuf toStore(ByteBuf records, Replica replica, boolean misnumbered) {
+        TopicConfig config = replica.config();
         RecordBatch batch = new RecordBatch().wrap(records, records.readerIndex());
-        if (wanted == null || batch.compressionId() == wanted.id()) {
+        Compression wanted = config.compression() == null ? batch.compression() : config.compression();
+        if (batch.compressionId() == wanted.id() && !misnumbered) {
             return records.retainedSlice();
         }
         BatchLimits limits = replica.limits();
-        ByteBuf stored = Recompression.recompress(replica.allocator(), batch, wanted, limits.maxDecompressedBytes());
+        int level = config.compression() == null ? wanted.defaultLevel() : config.compressionLevel();
+        ByteBuf stored =
+                Recompression.recompress(replica.allocator(), batch, wanted, level, Compression.MAX_BUFFERED_BYTES);
         int size = stored.readableBytes();
         if (size > limits.maxMessageBytes()) {
             stored.release();

@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -287,6 +289,19 @@ class ProduceHandlerTest {
         assertThat(cluster.replica(leader).log().segments())
                 .extracting(SegmentInfo::maxTimestamp)
                 .containsExactly(Batches.TIMESTAMP + 2);
+    }
+
+    @Test
+    void theLeaderRecompressesAtTheTopicsLevel() {
+        String value = IntStream.range(0, 2000).mapToObj(i -> "order " + i * i).collect(Collectors.joining());
+        List<Long> sizes = new ArrayList<>();
+        for (String level : List.of("-50", "19")) {
+            String name = "level" + level;
+            cluster.createTopic(name, 1, Map.of("compression.type", "zstd", "compression.zstd.level", level));
+            assertError(only(produce(leader, LATEST, request(topic(name, Batches.of(value))))), ErrorCode.NONE);
+            sizes.add(cluster.replica(name, leader).log().sizeInBytes());
+        }
+        assertThat(sizes.get(1)).isLessThan(sizes.get(0) / 2);
     }
 
     @Test
