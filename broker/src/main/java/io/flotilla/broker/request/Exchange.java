@@ -43,6 +43,14 @@ final class Exchange {
         return route.api() == ApiKey.FETCH;
     }
 
+    boolean isProduce() {
+        return route.api() == ApiKey.PRODUCE;
+    }
+
+    long arrivedNanos() {
+        return arrivedNanos;
+    }
+
     int frameBytes() {
         return frameBytes;
     }

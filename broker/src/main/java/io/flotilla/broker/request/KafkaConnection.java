@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection's conversation: several requests are answered at a time, in any order, and a client's answers leave in the order
- * of its requests, as the protocol demands. Past a limit, or while answers pile up because the other side does not take
- * them, nothing more is read; so a client whose request is never answered, against all rules, is idle soon, and then its connection is
- * closed. Lives on its connection's loop.
+ * One connection's conversation. A client's requests take effect in the order it sent them, as in Kafka: each starts when the earlier ones
+ * are answered, except that consecutive produces run together, because they reach each partition in order anyway. Responses leave in the
+ * same order. Nothing more is read while a request waits for its turn, past a limit, or while the client does not take its responses.
+ * Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
  */
 final class KafkaConnection implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
@@ -31,16 +31,21 @@ final class KafkaConnection implements ConnectionHandler {
     private final boolean peer;
     private final long id;
     private final Deque<Exchange> inFlight = new ArrayDeque<>();
-    /** Fetches whose turn has not come. */
-    private final Deque<Runnable> laterFetches = new ArrayDeque<>(1);
+    /** Requests that were read and have not started, in order. More than one only if they arrived together with the connection's end. */
+    private final Deque<Waiting> waiting = new ArrayDeque<>(1);
 
     private Connection connection;
     private String clientAddress;
-    private boolean fetching;
+    /** Requests that have started and have no answer: any number of produces, or one other request. */
+    private int running;
+
+    private boolean producing;
     private long bytesInFlight;
     private boolean reading = true;
     private boolean waitingForBudget;
     private boolean closed;
+
+    private record Waiting(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {}
 
     /** @param peer whether another broker is at the other end, who may use private APIs */
     KafkaConnection(Dispatcher dispatcher, RequestLimits limits, boolean peer) {
@@ -69,14 +74,14 @@ final class KafkaConnection implements ConnectionHandler {
 
     @Override
     public void writable(Connection connection) {
-        fetchNext();
-        adjustReading();
+        startWaiting();
     }
 
     @Override
     public void closed(Connection connection, Closed why) {
         closed = true;
         LOG.debug("Connection {} with {} ended: {}", id, clientAddress, why.detail());
+        startWaiting();
     }
 
     private void receive(ByteBuf frame) {
@@ -91,16 +96,7 @@ final class KafkaConnection implements ConnectionHandler {
             ApiMessage request = route.read(frame, version);
             long now = dispatcher.clock().nanoTime();
             Exchange exchange = new Exchange(route, version, header.correlationId(), frame, frameBytes, now);
-            start(exchange);
-            if (exchange.isFetch()) {
-                laterFetches.add(() -> {
-                    long waitedNanos = dispatcher.clock().nanoTime() - now;
-                    answer(exchange, context(header, waitedNanos), request, body);
-                });
-                fetchNext();
-            } else {
-                answer(exchange, context(header, 0), request, body);
-            }
+            accept(exchange, header, request, body);
         } else if (route.api() == ApiKey.API_VERSIONS) {
             answerUnsupportedApiVersions(route, header, frame, frameBytes);
         } else {
@@ -119,20 +115,45 @@ final class KafkaConnection implements ConnectionHandler {
                 false);
     }
 
-    private void answer(Exchange exchange, RequestContext context, ApiMessage request, ByteBuf body) {
-        dispatcher
-                .answer(exchange.route(), context, request, body)
-                .whenComplete((reply, failure) -> onLoop(() -> finish(exchange, reply, failure)));
+    private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {
+        inFlight.add(exchange);
+        bytesInFlight += exchange.frameBytes();
+        if (peer || (waiting.isEmpty() && mayStart(exchange))) {
+            start(exchange, context(header, 0), request, body);
+        } else {
+            waiting.add(new Waiting(exchange, header, request, body));
+        }
+        adjustReading();
     }
 
-    /**
-     * Has the next fetch answered once the one before it has left: requests are small and their answers are not, and a client that sends
-     * many at once could take all memory.
-     */
-    private void fetchNext() {
-        if (!fetching && !laterFetches.isEmpty() && connection.isWritable() && !closed) {
-            fetching = true;
-            laterFetches.poll().run();
+    /** A fetch also waits until earlier responses have left: its own is large, and a client that reads none could take all memory. */
+    private boolean mayStart(Exchange exchange) {
+        return running == 0
+                ? closed || !exchange.isFetch() || connection.isWritable()
+                : producing && exchange.isProduce();
+    }
+
+    /** Also runs after the connection has closed: a producer with acks=0 leaves as soon as it has sent its records. */
+    private void startWaiting() {
+        while (!waiting.isEmpty() && mayStart(waiting.element().exchange())) {
+            Waiting next = waiting.remove();
+            long waitedNanos = dispatcher.clock().nanoTime() - next.exchange().arrivedNanos();
+            start(next.exchange(), context(next.header(), waitedNanos), next.request(), next.body());
+        }
+        adjustReading();
+    }
+
+    private void start(Exchange exchange, RequestContext context, ApiMessage request, ByteBuf body) {
+        running++;
+        producing = exchange.isProduce();
+        // Not counted while it waits: records behind a long poll would stop all other connections for as long.
+        dispatcher.budget().take(exchange.keptBytes());
+        if (closed && exchange.isFetch()) {
+            finish(exchange, new Reply.None(), null);
+        } else {
+            dispatcher
+                    .answer(exchange.route(), context, request, body)
+                    .whenComplete((reply, failure) -> onLoop(() -> finish(exchange, reply, failure)));
         }
     }
 
@@ -140,22 +161,22 @@ final class KafkaConnection implements ConnectionHandler {
     private void answerUnsupportedApiVersions(Route route, RequestHeader header, ByteBuf frame, int frameBytes) {
         long now = dispatcher.clock().nanoTime();
         Exchange exchange = new Exchange(route, (short) 0, header.correlationId(), frame, frameBytes, now);
-        start(exchange);
+        inFlight.add(exchange);
+        bytesInFlight += frameBytes;
+        running++;
         route.metrics().failed();
         finish(exchange, Reply.of(ApiVersionsHandler.unsupportedVersion()), null);
-    }
-
-    private void start(Exchange exchange) {
-        inFlight.add(exchange);
-        bytesInFlight += exchange.frameBytes();
-        dispatcher.budget().take(exchange.keptBytes());
-        adjustReading();
     }
 
     private void finish(Exchange exchange, Reply reply, Throwable failure) {
         exchange.answer(
                 failure == null ? reply : new Reply.None(), dispatcher.clock().nanoTime());
         bytesInFlight -= exchange.frameBytes();
+        if (--running == 0 && !waiting.isEmpty()) {
+            // In a turn of its own: this may run inside a partition's commit, which the next request must see
+            // completed.
+            connection.loop().execute(this::startWaiting);
+        }
         if (failure != null) {
             abandon(failure);
         }
@@ -172,12 +193,6 @@ final class KafkaConnection implements ConnectionHandler {
     }
 
     private void send(Exchange exchange) {
-        if (exchange.isFetch()) {
-            fetching = false;
-            if (!laterFetches.isEmpty()) {
-                connection.loop().execute(this::fetchNext);
-            }
-        }
         try {
             ByteBuf response = exchange.encode(connection.allocator());
             if (response != null) {
@@ -211,6 +226,7 @@ final class KafkaConnection implements ConnectionHandler {
     private void adjustReading() {
         boolean exhausted = !peer && dispatcher.budget().exhausted();
         boolean wanted = !exhausted
+                && waiting.isEmpty()
                 && inFlight.size() < limits.maxRequests()
                 && bytesInFlight < limits.maxConnectionBytes()
                 && (peer || connection.isWritable());

@@ -26,25 +26,6 @@ import org.junit.jupiter.api.Test;
 /** What becomes of a request, and of its answer. */
 class DispatcherTest extends DispatcherFixture {
     @Test
-    void answersLeaveInTheOrderOfTheRequestsHoweverTheyAreReady() {
-        for (int i = 0; i < 3; i++) {
-            client.request(heartbeat("g" + i), VERSION, 100 + i);
-        }
-        assertThat(heartbeats.asked)
-                .extracting(asked -> asked.request().groupId())
-                .containsExactly("g0", "g1", "g2");
-        heartbeats.answer(2, answer(ErrorCode.ILLEGAL_GENERATION));
-        heartbeats.answer(1, answer(ErrorCode.REBALANCE_IN_PROGRESS));
-        loop.run();
-        assertThat(client.responses()).isZero();
-        heartbeats.answer(0, answer(ErrorCode.NONE));
-        loop.run();
-        assertThat(heartbeatResponse(100)).isEqualTo(ErrorCode.NONE);
-        assertThat(heartbeatResponse(101)).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
-        assertThat(heartbeatResponse(102)).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
-    }
-
-    @Test
     void theHandlerLearnsWhoAsks() {
         client.request(heartbeat("g"), VERSION, 1);
         RequestContext context = heartbeats.asked(0).context();
@@ -57,10 +38,11 @@ class DispatcherTest extends DispatcherFixture {
 
     @Test
     void aRequestThatWantsNoResponseGetsNoneAndHoldsNothingUp() {
-        client.request(heartbeat("quiet"), VERSION, 1);
+        client.request(produce(10), VERSION, 1);
         client.request(heartbeat("g"), VERSION, 2);
-        heartbeats.answer(1, answer(ErrorCode.NONE));
-        heartbeats.answer(0, null);
+        produces.answer(0, null);
+        loop.run();
+        heartbeats.answer(0, answer(ErrorCode.NONE));
         loop.run();
         assertThat(client.responses()).isEqualTo(1);
         assertThat(heartbeatResponse(2)).isEqualTo(ErrorCode.NONE);
@@ -71,6 +53,7 @@ class DispatcherTest extends DispatcherFixture {
         client.request(heartbeat("g"), VERSION, 1);
         client.request(heartbeat("g"), VERSION, 2);
         heartbeats.fail(0, new ApiException(ErrorCode.NOT_COORDINATOR, "another broker coordinates the group"));
+        loop.run();
         heartbeats.fail(1, new IllegalStateException("a bug"));
         loop.run();
         assertThat(heartbeatResponse(1)).isEqualTo(ErrorCode.NOT_COORDINATOR);
@@ -262,10 +245,8 @@ class DispatcherTest extends DispatcherFixture {
     @Test
     void aResponseThatCannotBeWrittenClosesTheConnection() {
         client.request(FetchRequest.builder().build(), 4, 1);
-        client.request(heartbeat("g"), VERSION, 2);
         // Version 4 knows nothing of sessions.
         fetches.answer(0, FetchResponse.builder().sessionId(7).build());
-        heartbeats.answer(0, answer(ErrorCode.NONE));
         loop.run();
         assertThat(client.isClosed()).isTrue();
     }
@@ -276,6 +257,7 @@ class DispatcherTest extends DispatcherFixture {
         client.request(heartbeat("g"), VERSION, 2);
         loop.advance(3);
         heartbeats.answer(0, answer(ErrorCode.NONE));
+        loop.run();
         heartbeats.fail(1, new ApiException(ErrorCode.UNKNOWN_MEMBER_ID, "who?"));
         loop.run();
         ByteArrayOutputStream text = new ByteArrayOutputStream();

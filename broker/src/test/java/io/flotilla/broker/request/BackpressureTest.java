@@ -1,14 +1,13 @@
-package io.flotilla.broker.api.data;
+package io.flotilla.broker.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.request.DispatcherFixture;
-import io.flotilla.broker.request.TestConnection;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.ProduceResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,46 +25,61 @@ class BackpressureTest extends DispatcherFixture {
         int answered = 0;
         for (int sent = 0; sent < 500 || answered < 500; ) {
             if (sent < 500 && random.nextBoolean()) {
-                client.request(heartbeat("g"), VERSION, sent++);
+                client.request(produce(10), VERSION, sent++);
             }
-            for (int i = answered + open.size(); i < heartbeats.asked.size(); i++) {
+            for (int i = answered + open.size(); i < produces.asked.size(); i++) {
                 open.add(i);
             }
             assertThat(open).hasSizeLessThanOrEqualTo(LIMITS.maxRequests());
             if (!open.isEmpty() && random.nextBoolean()) {
-                heartbeats.answer(open.remove(random.nextInt(open.size())), answer(ErrorCode.NONE));
+                produces.answer(
+                        open.remove(random.nextInt(open.size())),
+                        ProduceResponse.builder().build());
                 answered++;
                 loop.run();
             }
         }
         assertThat(client.responses()).isEqualTo(500);
         for (int i = 0; i < 500; i++) {
-            assertThat(heartbeatResponse(i)).isEqualTo(ErrorCode.NONE);
+            client.response(ApiKey.PRODUCE, VERSION, i);
         }
     }
 
     @Test
     void reachingTheNumberOfRequestsStopsReadingUntilOneIsAnswered() {
         for (int i = 0; i < LIMITS.maxRequests() + 2; i++) {
-            client.request(heartbeat("g"), VERSION, i);
+            client.request(produce(10), VERSION, i);
         }
-        assertThat(heartbeats.asked).hasSize(LIMITS.maxRequests());
+        assertThat(produces.asked).hasSize(LIMITS.maxRequests());
         assertThat(client.unread()).isEqualTo(2);
-        heartbeats.answer(0, answer(ErrorCode.NONE));
+        produces.answer(0, null);
         loop.run();
-        assertThat(heartbeats.asked).hasSize(LIMITS.maxRequests() + 1);
+        assertThat(produces.asked).hasSize(LIMITS.maxRequests() + 1);
         assertThat(client.isReading()).isFalse();
     }
 
     @Test
     void reachingTheBytesOfOneConnectionStopsReadingUntilSomeAreAnswered() {
-        client.request(heartbeat("x".repeat(6_000)), VERSION, 1);
-        client.request(heartbeat("x".repeat(6_000)), VERSION, 2);
-        client.request(heartbeat("g"), VERSION, 3);
+        client.request(produce(6_000), VERSION, 1);
+        client.request(produce(6_000), VERSION, 2);
+        client.request(produce(10), VERSION, 3);
         assertThat(client.unread()).isEqualTo(1);
-        heartbeats.answer(1, answer(ErrorCode.NONE));
+        produces.answer(1, null);
         loop.run();
         assertThat(client.unread()).isZero();
+    }
+
+    @Test
+    void recordsBehindALongPollStopNoOtherConnection() {
+        client.request(heartbeat("g"), VERSION, 1);
+        client.request(produce(25_000), VERSION, 2);
+        assertThat(client.isReading()).isFalse();
+        TestConnection second = connect();
+        second.request(heartbeat("g"), VERSION, 1);
+        assertThat(second.isReading()).isTrue();
+        heartbeats.answer(0, answer(ErrorCode.NONE));
+        loop.run();
+        assertThat(produces.asked).hasSize(1);
     }
 
     @Test
@@ -119,7 +133,6 @@ class BackpressureTest extends DispatcherFixture {
         }
         client.request(heartbeat("g"), VERSION, 3);
         assertThat(fetches.asked).hasSize(1);
-        assertThat(heartbeats.asked).hasSize(1);
         loop.advance(300);
         fetches.answer(0, FetchResponse.builder().build());
         loop.run();
@@ -133,6 +146,7 @@ class BackpressureTest extends DispatcherFixture {
         client.setWritable(true);
         assertThat(fetches.asked).hasSize(3);
         fetches.answer(2, FetchResponse.builder().build());
+        loop.run();
         heartbeats.answer(0, answer(ErrorCode.NONE));
         loop.run();
         for (int i = 0; i < 3; i++) {
