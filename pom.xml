@@ -51,6 +51,13 @@
     <jackson.version>2.21.2</jackson.version>
     <jmh.version>1.37</jmh.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+
+    <!-- The last Error Prone that runs on JDK 17. -->
+    <errorprone.version>2.42.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+
+    <!-- JUnit tags that the default suite leaves out. -->
+    <excludedGroups>full</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -182,9 +189,121 @@
   </build>
 
   <profiles>
+    <!-- Error Prone on all sources and NullAway on main sources, except generated ones and those in .mvn/lint-exempt.properties.
+         -Dlint.skip turns both off. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property><name>!lint.skip</name></property>
+      </activation>
+      <properties>
+        <!-- The disabled checks only suggest Error Prone's own annotations, on which Flotilla does not depend. -->
+        <errorprone.args>
+          -XepExcludedPaths:.*/target/generated-(test-)?sources/.*|.*/src/(main|test)/java/(${lint.exempt})[.]java
+          -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF
+          -XepOpt:NullAway:AnnotatedPackages=io.flotilla
+        </errorprone.args>
+      </properties>
+      <dependencies>
+        <!-- No source uses this jar. It changes the class path, so that Maven recompiles, and lints, what a build with
+             -Dlint.skip has left in target. -->
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotation</artifactId>
+          <version>${errorprone.version}</version>
+          <scope>provided</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
+            <executions>
+              <execution>
+                <id>lint-exempt</id>
+                <phase>initialize</phase>
+                <goals><goal>read-project-properties</goal></goals>
+                <configuration>
+                  <files><file>${maven.multiModuleProjectDirectory}/.mvn/lint-exempt.properties</file></files>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <!-- UnannotatedSubPackages matches whole class names; UnannotatedClasses would match every name that starts with one. -->
+                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:ERROR -XepOpt:NullAway:UnannotatedSubPackages=${lint.exempt}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The default suite, the tests tagged "full", and more seeds. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <flotilla.sim.seeds>2000</flotilla.sim.seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- A test that -Dtest names runs whatever its tag. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
     <!-- Half an hour of retention, compaction and rolling restarts under load. -->
     <profile>
       <id>soak</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
       <build>
         <plugins>
           <plugin>

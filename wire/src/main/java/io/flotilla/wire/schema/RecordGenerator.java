@@ -56,6 +56,10 @@ final class RecordGenerator {
         String implemented =
                 !top ? "" : definition.kind() == Kind.DATA ? " implements Message" : " implements ApiMessage";
         java.line("/** %s */", documentation(struct, top));
+        if (top) {
+            // Whether a field may be null depends on the version, which a type cannot express.
+            java.line("@org.jspecify.annotations.NullUnmarked");
+        }
         java.line(
                 "public record %s(%s)%s {",
                 struct.name(),
