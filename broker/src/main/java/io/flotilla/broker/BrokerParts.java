@@ -172,8 +172,9 @@ final class BrokerParts {
                         rules),
                 this::topicConfig,
                 this::listenersOf);
-        this.moves = new ReplicaMoves(replicas, loop, environment.scheduler().blocking(), () -> layers(metadata.image())
-                .value(BalanceProperties.ALTER_LOG_DIRS_RATE));
+        this.moves = new ReplicaMoves(
+                replicas, loop, environment.scheduler().blocking(), environment.clock(), () -> layers(metadata.image())
+                        .value(BalanceProperties.ALTER_LOG_DIRS_RATE));
         RoomQuery room = new RoomQuery(peers, config.get(StorageProperties.MIN_FREE_BYTES));
         this.diskRelief = new DiskRelief(nodeId, loop, replicas, metadata, room);
         this.view = new ClusterView(
@@ -202,6 +203,7 @@ final class BrokerParts {
         this.scrubber = new Scrubber(
                 loop,
                 environment.scheduler(),
+                environment.clock(),
                 replicas,
                 copies,
                 config.get(StorageProperties.SCRUB_INTERVAL_MS),

@@ -3,6 +3,7 @@ package io.flotilla.log;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.rate.RateLimiter;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,7 +11,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +35,13 @@ public final class PacedRemovals {
     private final ConcurrentLinkedQueue<Path> asked = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean running = new AtomicBoolean();
 
-    // Touched by whoever has set the above.
-    private int filesAllowed = MOST_FILES;
-    private long bytesAllowed = MOST_BYTES;
+    /** The limiters' clock: this module reads no time, so each tick counts as a second. */
+    private final AtomicLong ticks = new AtomicLong();
+
+    private final RateLimiter fileLimiter = perTick(MOST_FILES);
+    private final RateLimiter byteLimiter = perTick(MOST_BYTES);
+
+    // Touched by whoever has set `running`.
     /** What is left of the directory at work. */
     private final Deque<Path> left = new ArrayDeque<>();
 
@@ -45,29 +52,32 @@ public final class PacedRemovals {
         this.blocking = blocking;
     }
 
+    private RateLimiter perTick(long amount) {
+        return new RateLimiter(() -> amount, 1_000, () -> TimeUnit.SECONDS.toNanos(ticks.get()));
+    }
+
     /** Has a directory removed, which nobody opens any more. Does not block. */
     public void add(Path directory) {
         asked.add(directory);
-        blocking.execute(() -> work(false));
+        blocking.execute(this::work);
     }
 
     /** Time has passed: more may be removed. To be called about every second; blocks. */
     public void tick() {
-        work(true);
+        ticks.incrementAndGet();
+        work();
     }
 
-    private void work(boolean refill) {
+    private void work() {
         if (!running.compareAndSet(false, true)) {
             return;
         }
         try {
-            if (refill) {
-                filesAllowed = MOST_FILES;
-                bytesAllowed = MOST_BYTES;
-            }
-            while (filesAllowed > 0 && bytesAllowed > 0 && next()) {
-                filesAllowed--;
-                bytesAllowed -= removeOne();
+            while (fileLimiter.hasCapacity() && byteLimiter.hasCapacity() && next()) {
+                fileLimiter.record(1);
+                if (!removeOne()) {
+                    return;
+                }
             }
         } finally {
             running.set(false);
@@ -96,28 +106,28 @@ public final class PacedRemovals {
         return true;
     }
 
-    /** Removes one file, or the directory once it is empty; tells how many bytes that freed. */
-    private long removeOne() {
+    /** Removes one file, or the directory once it is empty; false after a shortage. */
+    private boolean removeOne() {
         Path file = left.poll();
         try {
             if (file == null) {
                 files.delete(current);
                 current = null;
-                return 0;
+                return true;
             }
             long size = size(file);
             files.delete(file);
-            return size;
+            byteLimiter.record(size);
+            return true;
         } catch (ShortageException e) {
             // Tried again with the next tick: what is removed may be all that makes room.
             if (file != null) {
                 left.addFirst(file);
             }
-            filesAllowed = 0;
-            return 0;
+            return false;
         } catch (IOException e) {
             giveUp(e);
-            return 0;
+            return true;
         }
     }
 

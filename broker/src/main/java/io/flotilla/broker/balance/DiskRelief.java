@@ -1,6 +1,7 @@
 package io.flotilla.broker.balance;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -37,6 +38,7 @@ public final class DiskRelief {
     private final Replicas replicas;
     private final MetadataCache metadata;
     private final RoomQuery room;
+    private final PeriodicTask checks;
 
     public DiskRelief(int nodeId, EventLoop loop, Replicas replicas, MetadataCache metadata, RoomQuery room) {
         this.nodeId = nodeId;
@@ -44,14 +46,20 @@ public final class DiskRelief {
         this.replicas = replicas;
         this.metadata = metadata;
         this.room = room;
+        this.checks = PeriodicTask.everyAsync(loop, LOOK_MS, this::look);
     }
 
     /** Looks now and then from now on. */
     public void start() {
-        loop.schedule(this::look, LOOK_MS);
+        checks.start();
     }
 
-    private void look() {
+    /** Starts no further check. */
+    public void stop() {
+        checks.stop();
+    }
+
+    private CompletableFuture<Void> look() {
         Map<Replica, TopicInfo> needy = needy();
         Map<Integer, List<DescribeLogDirsRequest.Topic>> questions = new TreeMap<>();
         needy.forEach((replica, topic) -> {
@@ -68,13 +76,8 @@ public final class DiskRelief {
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         questions.forEach((broker, topics) ->
                 answers.add(room.ask(broker, topics).thenAcceptAsync(names -> roomy.put(broker, names), loop)));
-        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenRunAsync(
-                        () -> {
-                            needy.keySet().forEach(replica -> relieve(replica, roomy));
-                            loop.schedule(this::look, LOOK_MS);
-                        },
-                        loop);
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenRunAsync(() -> needy.keySet().forEach(replica -> relieve(replica, roomy)), loop);
     }
 
     /** Also those that have been elected and can commit nothing: for that they may need the disk that hangs. */

@@ -3,6 +3,7 @@ package io.flotilla.broker.balance;
 import io.flotilla.broker.config.BalanceProperties;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ClusterView.PartitionView;
@@ -35,7 +36,7 @@ public final class LeaderBalancer {
     private final ClusterView view;
     private final LeaderTransfer transfer;
     private final BooleanSupplier inCharge;
-    private final long checkMs;
+    private final PeriodicTask checks;
     private final int percentage;
     private final int concurrent;
 
@@ -53,18 +54,23 @@ public final class LeaderBalancer {
         this.view = view;
         this.transfer = transfer;
         this.inCharge = inCharge;
-        this.checkMs = config.get(BalanceProperties.LEADER_IMBALANCE_CHECK_SECONDS) * 1000L;
+        this.checks = PeriodicTask.every(
+                loop, config.get(BalanceProperties.LEADER_IMBALANCE_CHECK_SECONDS) * 1000L, this::check);
         this.percentage = config.get(BalanceProperties.LEADER_IMBALANCE_PERCENTAGE);
         this.concurrent = config.get(BalanceProperties.LEADER_CONCURRENT_TRANSFERS);
     }
 
     /** Checks now and then from now on. */
     public void start() {
-        loop.schedule(this::check, checkMs);
+        checks.start();
+    }
+
+    /** Starts no further check. */
+    public void stop() {
+        checks.stop();
     }
 
     private void check() {
-        loop.schedule(this::check, checkMs);
         if (inCharge.getAsBoolean() && waiting.isEmpty() && running == 0) {
             moved = 0;
             waiting.addAll(moves());

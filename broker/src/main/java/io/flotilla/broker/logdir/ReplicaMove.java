@@ -8,12 +8,12 @@ import io.flotilla.log.SettledParts;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.LogMove;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.rate.RateLimiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +37,7 @@ final class ReplicaMove {
     private final LogDirectory to;
     private final EventLoop loop;
     private final Executor blocking;
-    private final LongSupplier bytesPerSecond;
+    private final RateLimiter limiter;
     private final LogMove move;
     private final SettledParts parts;
     private final CompletableFuture<Outcome> done = new CompletableFuture<>();
@@ -55,20 +55,20 @@ final class ReplicaMove {
         GIVEN_UP
     }
 
-    /** @param bytesPerSecond most bytes to copy in a second; asked again and again */
+    /** @param limiter of the bytes copied */
     ReplicaMove(
             Replicas replicas,
             Replica replica,
             LogDirectory to,
             EventLoop loop,
             Executor blocking,
-            LongSupplier bytesPerSecond) {
+            RateLimiter limiter) {
         this.replicas = replicas;
         this.replica = replica;
         this.to = to;
         this.loop = loop;
         this.blocking = blocking;
-        this.bytesPerSecond = bytesPerSecond;
+        this.limiter = limiter;
         this.move = new LogMove(replica.log().id(), replica.directory(), to);
         this.parts = new SettledParts(replica.log());
     }
@@ -144,7 +144,7 @@ final class ReplicaMove {
                                 giveUp(broken.toString());
                             } else if (bytes > 0) {
                                 looks = 0;
-                                after(bytes * 1000L / Math.max(1, bytesPerSecond.getAsLong()), this::copyOn);
+                                after(limiter.record(bytes), this::copyOn);
                             } else {
                                 weighWhatIsLeft();
                             }

@@ -1,10 +1,12 @@
 package io.flotilla.broker.logdir;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.rate.RateLimiter;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +34,7 @@ public final class ReplicaMoves {
     private final Replicas replicas;
     private final EventLoop loop;
     private final Executor blocking;
-    private final LongSupplier bytesPerSecond;
+    private final Supplier<RateLimiter> limiters;
     private final MovePlan plan;
     private PartitionId moving;
     private LogDirectory target;
@@ -40,11 +43,13 @@ public final class ReplicaMoves {
     private boolean closed;
 
     /** @param bytesPerSecond {@code replica.alter.log.dirs.io.max.bytes.per.second}, of the moment */
-    public ReplicaMoves(Replicas replicas, EventLoop loop, Executor blocking, LongSupplier bytesPerSecond) {
+    public ReplicaMoves(
+            Replicas replicas, EventLoop loop, Executor blocking, Clock clock, LongSupplier bytesPerSecond) {
         this.replicas = replicas;
         this.loop = loop;
         this.blocking = blocking;
-        this.bytesPerSecond = bytesPerSecond;
+        // One for each move: a cancelled move leaves no debt to the next one.
+        this.limiters = () -> new RateLimiter(() -> Math.max(1, bytesPerSecond.getAsLong()), 0, clock::nanoTime);
         this.plan = new MovePlan(loop, blocking);
     }
 
@@ -187,7 +192,7 @@ public final class ReplicaMoves {
     private void start(Replica replica, LogDirectory to) {
         moving = replica.id();
         target = to;
-        move = new ReplicaMove(replicas, replica, to, loop, blocking, bytesPerSecond);
+        move = new ReplicaMove(replicas, replica, to, loop, blocking, limiters.get());
         move.run().thenAccept(this::ended);
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.broker.maintenance;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
@@ -51,6 +52,7 @@ public final class Cleaner {
     private final PeerCopies peers;
     private final Settings settings;
     private final Metrics metrics;
+    private final List<PeriodicTask> workers = new ArrayList<>();
     private final Set<PartitionId> busy = new HashSet<>();
     /** Until when, by the monotonic clock, partitions are left alone. */
     private final Map<PartitionId, Long> leftAlone = new HashMap<>();
@@ -83,12 +85,19 @@ public final class Cleaner {
     /** Begins, after a pause. */
     public void start() {
         for (int i = 0; i < settings.threads(); i++) {
-            loop.schedule(this::look, settings.backoffMs());
+            PeriodicTask worker = PeriodicTask.adaptive(loop, settings.backoffMs(), this::look);
+            workers.add(worker);
+            worker.start();
         }
     }
 
-    /** Looks for the dirtiest partition that is to be compacted. */
-    private void look() {
+    /** Starts no further compaction. */
+    public void stop() {
+        workers.forEach(PeriodicTask::stop);
+    }
+
+    /** Compacts the dirtiest partition that is due; completes with the milliseconds to wait before the next one. */
+    private CompletableFuture<Long> look() {
         long nowNanos = clock.nanoTime();
         leftAlone.values().removeIf(until -> nowNanos - until >= 0);
         uncleanable = leftAlone.size();
@@ -102,9 +111,10 @@ public final class Cleaner {
                 asked.add(CompletableFuture.supplyAsync(() -> candidate(replica), replica.loop()));
             }
         }
-        CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .whenCompleteAsync(
-                        (all, failure) -> choose(asked.stream()
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> null)
+                .thenComposeAsync(
+                        all -> choose(asked.stream()
                                 .filter(answer -> !answer.isCompletedExceptionally())
                                 .map(CompletableFuture::join)
                                 .filter(candidate ->
@@ -122,7 +132,7 @@ public final class Cleaner {
                         : new LogCompaction.Backlog(0, 0, RecordBatch.NO_TIMESTAMP));
     }
 
-    private void choose(List<Candidate> candidates) {
+    private CompletableFuture<Long> choose(List<Candidate> candidates) {
         Candidate dirtiest = null;
         double most = 0;
         for (Candidate candidate : candidates) {
@@ -134,11 +144,7 @@ public final class Cleaner {
             }
         }
         dirtyPercent = Math.round(most * PERCENT);
-        if (dirtiest == null) {
-            loop.schedule(this::look, settings.backoffMs());
-        } else {
-            compact(dirtiest.replica());
-        }
+        return dirtiest == null ? CompletableFuture.completedFuture(settings.backoffMs()) : compact(dirtiest.replica());
     }
 
     private boolean isDue(Candidate candidate) {
@@ -151,9 +157,9 @@ public final class Cleaner {
                         || backlog.dirtyRatio() >= candidate.replica().config().minDirtyRatio());
     }
 
-    private void compact(Replica replica) {
+    private CompletableFuture<Long> compact(Replica replica) {
         busy.add(replica.id());
-        new Compaction(
+        return new Compaction(
                         replica,
                         loop,
                         blocking,
@@ -163,10 +169,10 @@ public final class Cleaner {
                         settings.bytesPerSecond() / settings.threads(),
                         metrics)
                 .run()
-                .whenCompleteAsync((outcome, failure) -> compacted(replica, outcome, failure), loop);
+                .handleAsync((outcome, failure) -> compacted(replica, outcome, failure), loop);
     }
 
-    private void compacted(Replica replica, Compaction.Outcome outcome, Throwable failure) {
+    private long compacted(Replica replica, Compaction.Outcome outcome, Throwable failure) {
         busy.remove(replica.id());
         if (failure != null) {
             LOG.error(
@@ -180,6 +186,6 @@ public final class Cleaner {
         if (outcome == Compaction.Outcome.COMPACTED) {
             lastSeconds = clock.millis() / 1_000;
         }
-        loop.schedule(this::look, outcome == Compaction.Outcome.COMPACTED ? AT_ONCE_MS : settings.backoffMs());
+        return outcome == Compaction.Outcome.COMPACTED ? AT_ONCE_MS : settings.backoffMs();
     }
 }

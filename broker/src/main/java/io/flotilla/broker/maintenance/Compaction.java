@@ -11,6 +11,7 @@ import io.flotilla.log.compact.Compactor.Progress;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.rate.RateLimiter;
 import io.flotilla.log.segment.CompactedSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +40,6 @@ public final class Compaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
     private static final long STEP_BYTES = 1 << 20;
-    private static final double MS_PER_SECOND = 1_000;
 
     private final Replica replica;
     private final EventLoop loop;
@@ -48,6 +48,7 @@ public final class Compaction {
     private final PeerCopies peers;
     private final long keyMapBytes;
     private final double bytesPerSecond;
+    private final RateLimiter limiter;
     private final Metrics metrics;
     private final CompletableFuture<Outcome> ended = new CompletableFuture<>();
     private Compactor compactor;
@@ -71,6 +72,7 @@ public final class Compaction {
         this.peers = peers;
         this.keyMapBytes = keyMapBytes;
         this.bytesPerSecond = bytesPerSecond;
+        this.limiter = new RateLimiter(() -> bytesPerSecond, 0, clock::nanoTime);
         this.metrics = metrics;
     }
 
@@ -166,7 +168,7 @@ public final class Compaction {
         metrics.cleanerWrittenBytes.add(compactor.bytesWritten() - written);
         read = compactor.bytesRead();
         written = compactor.bytesWritten();
-        return (long) (bytes * MS_PER_SECOND / bytesPerSecond);
+        return limiter.record(bytes);
     }
 
     private void pause(long ms, Runnable then) {

@@ -1,12 +1,15 @@
 package io.flotilla.broker.maintenance;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.rate.RateLimiter;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RangeChecksumResponse;
@@ -30,7 +33,6 @@ public final class Scrubber {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final int RANGE_BYTES = 4 << 20;
     private static final long MOST_FIRST_DELAY_MS = 600_000;
-    private static final long MS_PER_SECOND = 1_000;
     /** After which what could not be read is read again. */
     private static final long RETRY_MS = 2_000;
 
@@ -42,10 +44,14 @@ public final class Scrubber {
     private final Replicas replicas;
     private final PeerCopies peers;
     private final long intervalMs;
-    private final long bytesPerSecond;
+    private final RateLimiter limiter;
+    private final PeriodicTask passes;
     private final Counter scrubbedBytes;
     private final Counter differences;
     private final Deque<Replica> left = new ArrayDeque<>();
+
+    /** Completes when the current pass ends. */
+    private CompletableFuture<Void> pass;
 
     /** The index up to which the partition is read whose turn it is. */
     private long endIndex;
@@ -59,6 +65,7 @@ public final class Scrubber {
     public Scrubber(
             EventLoop loop,
             Scheduler scheduler,
+            Clock clock,
             Replicas replicas,
             PeerCopies peers,
             long intervalMs,
@@ -70,7 +77,8 @@ public final class Scrubber {
         this.replicas = replicas;
         this.peers = peers;
         this.intervalMs = intervalMs;
-        this.bytesPerSecond = bytesPerSecond;
+        this.limiter = new RateLimiter(() -> bytesPerSecond, 0, clock::nanoTime);
+        this.passes = PeriodicTask.everyAsync(loop, intervalMs, this::pass);
         this.scrubbedBytes = scrubbedBytes;
         this.differences = differences;
     }
@@ -78,13 +86,20 @@ public final class Scrubber {
     /** Begins, after a while. */
     public void start() {
         if (intervalMs > 0) {
-            loop.schedule(this::pass, Math.min(intervalMs, MOST_FIRST_DELAY_MS));
+            passes.start(Math.min(intervalMs, MOST_FIRST_DELAY_MS));
         }
     }
 
-    private void pass() {
+    /** Starts no further pass. */
+    public void stop() {
+        passes.stop();
+    }
+
+    private CompletableFuture<Void> pass() {
+        pass = new CompletableFuture<>();
         left.addAll(replicas.all());
         next();
+        return pass;
     }
 
     private void next() {
@@ -93,7 +108,7 @@ public final class Scrubber {
             replica = left.poll();
         }
         if (replica == null) {
-            loop.schedule(this::pass, intervalMs);
+            pass.complete(null);
         } else {
             endIndex = Long.MAX_VALUE;
             scrub(replica, 0);
@@ -153,7 +168,7 @@ public final class Scrubber {
 
     private long pauseMs(long bytes) {
         int times = scheduler.processors() == Processors.FREE ? 1 : SLOWER_WHEN_BUSY;
-        return Math.max(1, times * bytes * MS_PER_SECOND / bytesPerSecond);
+        return Math.max(1, limiter.record(times * bytes));
     }
 
     private void goOn(Replica replica, long index) {

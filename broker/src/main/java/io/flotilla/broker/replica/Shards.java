@@ -3,6 +3,7 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.Liveness;
@@ -41,13 +42,13 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final long heartbeatMs;
     private final EventLoop monitorLoop;
     private final NodeMonitor monitor;
+    private final PeriodicTask heartbeats;
     private final List<Shard> shards = new ArrayList<>();
     private final Set<Integer> alive = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> incarnations = new ConcurrentHashMap<>();
     private final LeaderAnnouncer announcer;
     private final LogThrottle logThrottle;
     private long lastBeatMs;
-    private volatile boolean stopped;
 
     /** The links as groups see them. */
     private record Transport(Peers peers) implements PeerTransport {
@@ -84,6 +85,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         this.heartbeatMs = heartbeatMs;
         incarnations.put(nodeId, incarnation);
         this.monitorLoop = scheduler.loop(0);
+        this.heartbeats = PeriodicTask.every(monitorLoop, heartbeatMs, this::beat);
         PeerTransport transport = new Transport(peers);
         this.monitor = new NodeMonitor(incarnation, timeoutMs, transport, allocator, this);
         this.announcer = new LeaderAnnouncer(
@@ -106,12 +108,12 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     public void start() {
         shards.forEach(Shard::start);
         lastBeatMs = nowMs();
-        monitorLoop.schedule(this::beat, heartbeatMs);
+        heartbeats.start();
     }
 
     /** Falls silent. */
     public void stop() {
-        stopped = true;
+        heartbeats.stop();
         shards.forEach(Shard::stop);
     }
 
@@ -161,18 +163,15 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     // ---- other brokers' lives
 
     private void beat() {
-        if (!stopped) {
-            monitorLoop.schedule(this::beat, heartbeatMs);
-            long now = nowMs();
-            // What others sent meanwhile may not have been read yet: were it not for this, brokers short of processors
-            // would take each other for dead, and the elections would keep them short of processors.
-            long lateMs = now - lastBeatMs - heartbeatMs;
-            if (lateMs > heartbeatMs) {
-                monitor.stalled(lateMs);
-            }
-            lastBeatMs = now;
-            monitor.tick(now);
+        long now = nowMs();
+        // What others sent meanwhile may not have been read yet: were it not for this, brokers short of processors
+        // would take each other for dead, and the elections would keep them short of processors.
+        long lateMs = now - lastBeatMs - heartbeatMs;
+        if (lateMs > heartbeatMs) {
+            monitor.stalled(lateMs);
         }
+        lastBeatMs = now;
+        monitor.tick(now);
     }
 
     private long nowMs() {

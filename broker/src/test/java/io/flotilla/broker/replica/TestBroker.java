@@ -229,7 +229,7 @@ public final class TestBroker {
                 request -> request instanceof ReadCommittedRequest read
                         ? new ReadCommittedHandler(replicas).handle(null, read)
                         : new RangeChecksumHandler(replicas, disk).handle(null, (RangeChecksumRequest) request));
-        moves = new ReplicaMoves(replicas, loop, disk, () -> moveRate);
+        moves = new ReplicaMoves(replicas, loop, disk, loop, () -> moveRate);
         shards.start();
         if (metadataVoters != null) {
             loop.execute(
@@ -343,6 +343,7 @@ public final class TestBroker {
         return new Scrubber(
                 loop,
                 new OneLoop(loop, disk, processors),
+                loop,
                 replicas,
                 copies,
                 intervalMs,
