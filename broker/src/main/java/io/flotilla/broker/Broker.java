@@ -135,10 +135,7 @@ public final class Broker {
         Dispatcher dispatcher = new Dispatcher(table, limits, forwarder, environment.clock(), metrics);
         if (metricsAddress != null) {
             metricsServer = new MetricsServer(
-                    new InetSocketAddress(metricsAddress.host(), metricsAddress.port()),
-                    environment.scheduler().blocking(),
-                    metrics,
-                    readiness.health());
+                    new InetSocketAddress(metricsAddress.host(), metricsAddress.port()), metrics, readiness.health());
         }
         HostPort address = config.listener();
         listener = environment

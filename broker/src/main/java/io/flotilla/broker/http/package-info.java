@@ -1,2 +1,5 @@
-/** The HTTP endpoint for metrics and health checks. */
+/** Serves metrics and health over HTTP, on a thread that nothing else in the broker depends on. */
+@NullMarked
 package io.flotilla.broker.http;
+
+import org.jspecify.annotations.NullMarked;

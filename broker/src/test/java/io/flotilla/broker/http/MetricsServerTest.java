@@ -24,8 +24,7 @@ class MetricsServerTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = new MetricsServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Runnable::run, metrics, health);
+        server = new MetricsServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), metrics, health);
     }
 
     @AfterEach
@@ -101,7 +100,7 @@ class MetricsServerTest {
 
     @Test
     void anAddressInUseIsNamedInTheError() {
-        assertThatThrownBy(() -> new MetricsServer(server.address(), Runnable::run, metrics, health))
+        assertThatThrownBy(() -> new MetricsServer(server.address(), metrics, health))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(String.valueOf(server.address().getPort()));
     }
