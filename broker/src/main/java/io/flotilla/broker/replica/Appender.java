@@ -59,7 +59,12 @@ final class Appender {
      * @param needsRoom whether it is refused where the disk is short of space
      */
     void produce(
-            ByteBuf batch, TopicConfig config, boolean needsRoom, long deadlineNanos, Consumer<ProduceResult> done) {
+            ByteBuf batch,
+            TopicConfig config,
+            boolean needsRoom,
+            Acks acks,
+            long deadlineNanos,
+            Consumer<ProduceResult> done) {
         view.wrap(batch, batch.readerIndex());
         if (view.sizeInBytes() > config.segmentBytes()) {
             batch.release();

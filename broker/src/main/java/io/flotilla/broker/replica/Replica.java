@@ -126,13 +126,19 @@ public final class Replica extends ReplicaView {
      * @param deadlineNanos when to answer REQUEST_TIMED_OUT; the batch may be committed all the same
      */
     public void produce(ByteBuf batch, long deadlineNanos, Consumer<ProduceResult> done) {
-        appendOrRefuse(batch, true, deadlineNanos, done);
+        produce(batch, Acks.MAJORITY, deadlineNanos, done);
+    }
+
+    /** Appends a batch as the shorter form does, and reports when the replicas that {@code acks} names hold it. */
+    public void produce(ByteBuf batch, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        appendOrRefuse(batch, true, acks, deadlineNanos, done);
     }
 
     /** @param needsRoom whether it is refused where the disk is short of space */
-    private void appendOrRefuse(ByteBuf batch, boolean needsRoom, long deadlineNanos, Consumer<ProduceResult> done) {
+    private void appendOrRefuse(
+            ByteBuf batch, boolean needsRoom, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
         if (role == Role.LEADER) {
-            appender.produce(batch, config, needsRoom, deadlineNanos, done);
+            appender.produce(batch, config, needsRoom, acks, deadlineNanos, done);
         } else {
             batch.release();
             done.accept(ProduceResult.failed(unavailable(), null));
@@ -142,7 +148,7 @@ public final class Replica extends ReplicaView {
     @Override
     public CompletableFuture<Long> append(ByteBuf batch) {
         CompletableFuture<Long> appended = new CompletableFuture<>();
-        appendOrRefuse(batch, false, NO_DEADLINE, result -> {
+        appendOrRefuse(batch, false, Acks.MAJORITY, NO_DEADLINE, result -> {
             if (result.error() == ErrorCode.NONE) {
                 appended.complete(result.baseOffset());
             } else {

@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Acks;
 import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.ApiException;
@@ -36,7 +37,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Produce (0), versions 3 to 13: appends one batch to each partition. Whatever {@code acks} says, a record is acknowledged
- * once it is committed: on the disks of a majority of replicas. With {@code acks=0} there is no response; upon any error the
+ * once it is committed: on the disks of a majority of replicas; {@code acks=all} also waits for {@code min.insync.replicas}.
+ * With {@code acks=0} there is no response; upon any error the
  * connection is closed, as Kafka does it, so that the producer looks for the leader anew.
  */
 public final class ProduceHandler implements Handler<ProduceRequest, ProduceResponse> {
@@ -116,14 +118,15 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     ProduceResult.failed(ErrorCode.of(e.fault().kafkaCode()), e.getMessage()));
             return;
         }
+        Acks acks = answers.request.acks() == -1 ? Acks.ALL : Acks.MAJORITY;
         if (replica.loop().inEventLoop()) {
-            replica.produce(batch, deadlineNanos, result -> answers.setLater(slot, found.id(), result));
+            replica.produce(batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result));
         } else {
             replica.loop()
                     .execute(() -> Steps.take(
                             answers.future,
                             () -> replica.produce(
-                                    batch, deadlineNanos, result -> answers.setLater(slot, found.id(), result))));
+                                    batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result))));
         }
     }
 
