@@ -49,6 +49,8 @@ public final class LogFixture {
     public boolean hasPeers;
     /** Somebody has said that the log is to go on without what is damaged. */
     public boolean acceptsLosses;
+    /** Opening reads the whole log, as it does for the cluster metadata of a single broker. */
+    public boolean checksInFull;
     /** Enough for all that a test writes, by default. */
     public long redoBytes = 8 << 20;
     /** How long what was written or checked may be sent unchecked. */
@@ -87,7 +89,9 @@ public final class LogFixture {
         directory = LogDirectory.open(files, ROOT, IDENTITY, tasks.background, UnpooledByteBufAllocator.DEFAULT, rules);
         directory.setRedoBytes(redoBytes);
         directory.setRecheckMs(recheckMs);
-        return directory.openLog(ID, new byte[] {42}, config, now, losses());
+        return checksInFull
+                ? directory.openCheckedLog(ID, new byte[] {42}, config, now)
+                : directory.openLog(ID, new byte[] {42}, config, now, losses());
     }
 
     public PartitionLog open() throws IOException {

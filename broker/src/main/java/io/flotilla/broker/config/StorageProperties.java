@@ -41,5 +41,20 @@ public final class StorageProperties {
                             + " there, and their own files are synced later. Too small, it is in use only at times; it never takes more"
                             + " than 268435456. 0: each append is synced in its own file.");
 
+    public static final Property<Long> METADATA_SNAPSHOT_BYTES = Property.longInteger(
+                    "metadata.log.max.record.bytes.between.snapshots")
+            .range(1, Long.MAX_VALUE)
+            .byDefault("1048576")
+            .doc(
+                    "The metadata leader writes a snapshot, and drops the log before it, when the changes since the last snapshot"
+                            + " take this many bytes and at least as many as that snapshot.");
+
+    public static final Property<Long> METADATA_SNAPSHOT_INTERVAL_MS = Property.longInteger(
+                    "metadata.log.max.snapshot.interval.ms")
+            .range(0, Long.MAX_VALUE)
+            .byDefault("3600000")
+            .doc("The metadata leader also writes a snapshot when the first change since the last one is this old, in"
+                    + " milliseconds; 0: never for this reason.");
+
     private StorageProperties() {}
 }

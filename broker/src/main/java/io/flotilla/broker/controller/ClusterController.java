@@ -2,10 +2,12 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.StorageProperties;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
 import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.AddRaftVoterRequest;
@@ -47,12 +49,15 @@ import java.util.random.RandomGenerator;
  * one, with an error code each, and all of its records are one atomic batch.
  */
 public final class ClusterController implements StateMachine {
-    private final MetadataState state = new MetadataState();
+    private final MetadataLoader loader = new MetadataLoader();
     private final int term;
     private final BrokerConfig config;
     private final Liveness liveness;
     private final RandomGenerator random;
     private final Supplier<List<LogId>> logs;
+
+    /** Always the loader's; a snapshot replaces it while the machine loads. */
+    private MetadataState state = loader.state();
 
     /**
      * @param term in which this broker leads the metadata
@@ -72,7 +77,31 @@ public final class ClusterController implements StateMachine {
 
     @Override
     public void replay(Record record) {
-        state.replay(record);
+        loader.replay(record);
+        state = loader.state();
+    }
+
+    @Override
+    public void checkComplete(long endOffset) {
+        // Only an unsafe recovery can make a leader of a replica that was still copying the snapshot.
+        if (state.offset + 1 < endOffset) {
+            throw new IllegalStateException("This replica of the cluster metadata lacks both the old log and a complete"
+                    + " snapshot. Recover __cluster_metadata-0 from another broker");
+        }
+    }
+
+    /** Appends a snapshot if {@link MetadataLoader#isSnapshotDue one is due}. */
+    public Outcome<Void> snapshotIfDue(long nowMs) {
+        boolean isDue = loader.isSnapshotDue(
+                config.get(StorageProperties.METADATA_SNAPSHOT_BYTES),
+                config.get(StorageProperties.METADATA_SNAPSHOT_INTERVAL_MS),
+                nowMs);
+        return Outcome.ofMany(isDue ? loader.snapshot() : List.of(), null);
+    }
+
+    /** The offset at which the last snapshot starts, or -1. Like every response, it leaves only once that snapshot is committed. */
+    public Outcome<Long> snapshotOffset() {
+        return Outcome.read(loader.snapshotOffset());
     }
 
     /** What this machine knows, committed or about to be. */

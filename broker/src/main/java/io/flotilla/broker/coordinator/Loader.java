@@ -20,6 +20,7 @@ final class Loader {
 
     private final String name;
     private final LedPartition partition;
+    private final StateMachine machine;
     private final Consumer<RuntimeException> done;
     private final long end;
     private final Replay replay;
@@ -30,6 +31,7 @@ final class Loader {
     Loader(String name, LedPartition partition, StateMachine machine, Consumer<RuntimeException> done) {
         this.name = name;
         this.partition = partition;
+        this.machine = machine;
         this.replay = new Replay(machine::replay);
         this.done = done;
         this.end = partition.logEndOffset();
@@ -42,7 +44,7 @@ final class Loader {
         }
         replay.skipTo(partition.logStartOffset()); // retention may have moved on
         if (replay.next() >= end) {
-            finish(null);
+            complete();
         } else if (replay.next() < partition.highWatermark()) {
             reading = true;
             partition.readCommitted(replay.next(), CHUNK_BYTES).whenComplete(this::arrived);
@@ -80,6 +82,16 @@ final class Loader {
             chunk.release();
         }
         partition.loop().schedule(this::resume, 0); // a mere task would run before what the sockets have
+    }
+
+    private void complete() {
+        try {
+            machine.checkComplete(end);
+        } catch (IllegalStateException e) {
+            finish(e);
+            return;
+        }
+        finish(null);
     }
 
     private void finish(RuntimeException failure) {

@@ -26,7 +26,7 @@ public final class Replay {
     }
 
     /** Leaves out what comes before an offset. */
-    void skipTo(long offset) {
+    public void skipTo(long offset) {
         next = Math.max(next, offset);
     }
 

@@ -153,11 +153,13 @@ final class RepairBeforeOpening {
     /**
      * Sets the log aside when all other replicas are there and have all that this one knows to be committed (one that is being
      * taken in anew itself says that it has nothing), and what they hold does not fit in, because they or this one have compacted
-     * it. What is begun in its place remembers nothing, and does not vote before its group has taken it in anew; those who do are a
+     * it or their logs start after the spot. What is begun in its place remembers nothing, and does not vote before its group has taken it in anew; those who do are a
      * majority without it.
      */
     private void considerBeginningAnew(DamagedSpot spot) {
-        List<Integer> members = owner.replicas().stream().filter(peers::isOther).toList();
+        List<Integer> members = id.equals(PartitionId.METADATA)
+                ? peers.others()
+                : owner.replicas().stream().filter(peers::isOther).toList();
         if (members.size() < LEAST_OTHERS || directory.journal() == null) {
             later(spot);
             return;
@@ -172,7 +174,8 @@ final class RepairBeforeOpening {
                             boolean fitsNot = haveAll
                                     && (isMisfit
                                             || positions.values().stream()
-                                                    .anyMatch(position -> position.alteredIndex() >= spot.index()));
+                                                    .anyMatch(position -> position.alteredIndex() >= spot.index()
+                                                            || position.startIndex() > spot.index()));
                             if (fitsNot && owner.wants()) {
                                 beginAnew(spot);
                             } else {

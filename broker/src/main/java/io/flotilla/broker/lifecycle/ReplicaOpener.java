@@ -59,6 +59,9 @@ public final class ReplicaOpener {
     /** Bytes one partition takes while a majority of its replicas, or the leader's disk, does not keep up. */
     private static final long MAX_UNSETTLED_BYTES = 64L << 20;
 
+    /** Small, because the log before a metadata snapshot leaves the disk in whole segments. A larger batch gets a segment of its own. */
+    private static final int METADATA_SEGMENT_BYTES = 1 << 20;
+
     /** Spreads numbers that are near each other (Knuth's multiplicative hashing). */
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
@@ -148,11 +151,12 @@ public final class ReplicaOpener {
                 config.compact() ? Math.min(config.segmentMs(), config.maxCompactionLagMs()) : config.segmentMs();
         long jitter = Math.min(config.segmentJitterMs(), segmentMs - 1);
         long earlier = jitter == 0 ? 0 : Integer.toUnsignedLong(id.hashCode() * GOLDEN_RATIO) % (jitter + 1);
+        boolean isMetadata = id.equals(PartitionId.METADATA);
         return new LogConfig(
-                config.segmentBytes(),
+                isMetadata ? Math.min(config.segmentBytes(), METADATA_SEGMENT_BYTES) : config.segmentBytes(),
                 segmentMs - earlier,
                 config.indexIntervalBytes(),
-                config.fileDeleteDelayMs(),
+                isMetadata ? 0 : config.fileDeleteDelayMs(),
                 config.writeCaching(),
                 config.producerIdExpirationMs(),
                 MAX_PRODUCER_IDS,

@@ -164,9 +164,13 @@ public final class Replicas {
             if (id.equals(PartitionId.METADATA)) {
                 continue;
             }
-            if (topic == null) {
+            if (topic == null && image.isDeleted(id.topicId())) {
                 slots.remove(id);
                 remove(id, entry.getValue(), "its topic was deleted");
+            } else if (topic == null || !topic.hasPartition(id.partition())) {
+                // An image that comes from a snapshot can lack a partition without recording its deletion.
+                slots.remove(id);
+                setAside(id, entry.getValue());
             } else if (!topic.assignments().get(id.partition()).isHostedBy(nodeId)) {
                 slots.remove(id);
                 remove(id, entry.getValue(), "its partition lives on other brokers");
@@ -339,6 +343,16 @@ public final class Replicas {
         slots.vacate(id, slot, Replica::discard, () -> {
             LogDirectory holding = directories.holding(slot.logId());
             FoundLogs.delete(holding == null ? slot.directory() : holding, slot.logId(), why);
+            obstacles.remove(id);
+        });
+    }
+
+    private void setAside(PartitionId id, Slot slot) {
+        slots.vacate(id, slot, Replica::close, () -> {
+            LogDirectory holding = directories.holding(slot.logId());
+            if (holding != null) {
+                FoundLogs.setAside(holding, slot.logId(), "it is unknown to the cluster's metadata");
+            }
             obstacles.remove(id);
         });
     }

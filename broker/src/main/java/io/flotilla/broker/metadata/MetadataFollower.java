@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this broker's image up to date with the committed part of the metadata log, whoever leads it. Reads one chunk at a
- * time and publishes one image per chunk, so a long log is caught up with in few images. To be registered as a listener of the
- * metadata replica on every broker.
+ * time and publishes one image per chunk, so a long log is caught up with in few images. When the log starts after the image, the
+ * image stays until the snapshot at the log start is read whole. To be registered as a listener of the metadata replica on every
+ * broker.
  */
 public final class MetadataFollower implements ReplicaListener, MetadataCache {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataFollower.class);
@@ -22,8 +23,8 @@ public final class MetadataFollower implements ReplicaListener, MetadataCache {
     private static final long RETRY_MS = 100;
 
     private final EventLoop loop;
-    private final MetadataState state = new MetadataState();
-    private final Replay replay = new Replay(state::replay);
+    private final MetadataLoader loader = new MetadataLoader();
+    private final Replay replay = new Replay(loader::replay);
     private final List<Consumer<MetadataImage>> listeners = new ArrayList<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -74,7 +75,11 @@ public final class MetadataFollower implements ReplicaListener, MetadataCache {
     }
 
     private void readOn() {
-        if (!reading && !broken && replay.next() < highWatermark) {
+        if (reading || broken) {
+            return;
+        }
+        replay.skipTo(partition.logStartOffset());
+        if (replay.next() < highWatermark) {
             reading = true;
             partition.readCommitted(replay.next(), CHUNK_BYTES).whenComplete(this::arrived);
         }
@@ -99,12 +104,14 @@ public final class MetadataFollower implements ReplicaListener, MetadataCache {
         } finally {
             chunk.release();
         }
-        publish();
+        if (loader.state().offset > image.offset()) {
+            publish();
+        }
         loop.execute(this::readOn);
     }
 
     private void publish() {
-        image = state.image();
+        image = loader.state().image();
         for (Consumer<MetadataImage> listener : listeners) {
             try {
                 listener.accept(image);

@@ -4,12 +4,15 @@ import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterDeletedTopicRecord;
+import io.flotilla.wire.message.ClusterDisksStateRecord;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
+import io.flotilla.wire.message.ClusterTopicStateRecord;
 import io.flotilla.wire.message.ClusterVotersRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.record.Record;
@@ -23,7 +26,7 @@ import org.pcollections.TreePMap;
 /**
  * What replaying the metadata log yields: the one meaning of each record, for the metadata leader's state machine and for the
  * image on every broker alike. The maps are persistent, so a record costs the logarithm of what there is, and an image of
- * the moment costs nothing. Used by one thread.
+ * the moment costs nothing. {@link MetadataSnapshot} must restore every field. Used by one thread.
  */
 public final class MetadataState {
     /** Deleted topics whose ids are remembered: a broker that was away for as many deletions keeps what it then finds. */
@@ -97,6 +100,12 @@ public final class MetadataState {
             nextProducerId = ids.nextProducerId();
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();
+        } else if (message instanceof ClusterTopicStateRecord topic) {
+            add(StateRecords.topic(topic));
+        } else if (message instanceof ClusterDisksStateRecord broker) {
+            disks = disks.plus(broker.brokerId(), StateRecords.disks(broker));
+        } else if (message instanceof ClusterDeletedTopicRecord deleted) {
+            rememberDeletion(deleted.topicId(), record.offset());
         } else if (message instanceof ClusterFeaturesRecord levels) {
             features = FeatureLevels.of(levels);
         }
@@ -122,14 +131,18 @@ public final class MetadataState {
     }
 
     private void add(ClusterTopicRecord record, long at) {
-        require(!topicsByName.containsKey(record.name()), "topic %s exists", record.name());
         List<List<Integer>> replicas = record.partitions().stream()
                 .map(ClusterTopicRecord.Partition::replicas)
                 .toList();
-        put(TopicInfo.made(record.name(), record.topicId(), replicas, at, TreePMap.empty()));
-        namesByMetricForm = namesByMetricForm.plus(TopicNames.metricForm(record.name()), record.name());
-        partitionCount += replicas.size();
-        replicaCounts.add(replicas);
+        add(TopicInfo.made(record.name(), record.topicId(), replicas, at, TreePMap.empty()));
+    }
+
+    private void add(TopicInfo topic) {
+        require(!topicsByName.containsKey(topic.name()), "topic %s exists", topic.name());
+        put(topic);
+        namesByMetricForm = namesByMetricForm.plus(TopicNames.metricForm(topic.name()), topic.name());
+        partitionCount += topic.partitions();
+        replicaCounts.add(topic.replicas());
     }
 
     private void add(ClusterPartitionsRecord record, long at) {
@@ -172,8 +185,12 @@ public final class MetadataState {
         namesByMetricForm = namesByMetricForm.minus(TopicNames.metricForm(topic.name()));
         partitionCount -= topic.partitions();
         replicaCounts.remove(topic.replicas());
-        deletions = deletions.plus(at, topic.id());
-        deletedTopics = deletedTopics.plus(topic.id(), at);
+        rememberDeletion(topic.id(), at);
+    }
+
+    private void rememberDeletion(UUID topicId, long at) {
+        deletions = deletions.plus(at, topicId);
+        deletedTopics = deletedTopics.plus(topicId, at);
         if (deletions.size() > MOST_DELETED) {
             deletedTopics = deletedTopics.minus(deletions.firstEntry().getValue());
             deletions = deletions.minusFirstEntry();
@@ -191,8 +208,8 @@ public final class MetadataState {
             clusterConfigs = changed(clusterConfigs, record);
         } else {
             int broker = resource.brokerId();
-            brokerConfigs =
-                    brokerConfigs.plus(broker, changed(brokerConfigs.getOrDefault(broker, TreePMap.empty()), record));
+            TreePMap<String, String> configs = changed(brokerConfigs(broker), record);
+            brokerConfigs = configs.isEmpty() ? brokerConfigs.minus(broker) : brokerConfigs.plus(broker, configs);
         }
     }
 

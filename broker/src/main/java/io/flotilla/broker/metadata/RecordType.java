@@ -5,12 +5,16 @@ import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterDeletedTopicRecord;
+import io.flotilla.wire.message.ClusterDisksStateRecord;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
+import io.flotilla.wire.message.ClusterSnapshotPartRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
+import io.flotilla.wire.message.ClusterTopicStateRecord;
 import io.flotilla.wire.message.ClusterVotersRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.record.Record;
@@ -25,7 +29,8 @@ import io.netty.buffer.Unpooled;
  * value  version int16, message in that version
  * </pre>
  *
- * Numbers are for ever. The messages are defined in {@code ClusterRecords.msg}. Format version 1 has types 1 to 10; write any
+ * Numbers are for ever. The messages are defined in {@code ClusterRecords.msg} and {@code ClusterSnapshot.msg}.
+ * Format version 1 has types 1 to 10; write any
  * other type, or a newer version of a message, only once {@link FeatureLevels#formatVersion} allows it.
  */
 public enum RecordType {
@@ -53,7 +58,21 @@ public enum RecordType {
             ClusterBrokerRemovalRecord.class,
             ClusterBrokerRemovalRecord.HIGHEST_VERSION,
             ClusterBrokerRemovalRecord::read),
-    FEATURES(11, ClusterFeaturesRecord.class, ClusterFeaturesRecord.HIGHEST_VERSION, ClusterFeaturesRecord::read);
+    FEATURES(11, ClusterFeaturesRecord.class, ClusterFeaturesRecord.HIGHEST_VERSION, ClusterFeaturesRecord::read),
+    SNAPSHOT_PART(
+            20,
+            ClusterSnapshotPartRecord.class,
+            ClusterSnapshotPartRecord.HIGHEST_VERSION,
+            ClusterSnapshotPartRecord::read),
+    DISKS_STATE(
+            21, ClusterDisksStateRecord.class, ClusterDisksStateRecord.HIGHEST_VERSION, ClusterDisksStateRecord::read),
+    TOPIC_STATE(
+            22, ClusterTopicStateRecord.class, ClusterTopicStateRecord.HIGHEST_VERSION, ClusterTopicStateRecord::read),
+    DELETED_TOPIC(
+            23,
+            ClusterDeletedTopicRecord.class,
+            ClusterDeletedTopicRecord.HIGHEST_VERSION,
+            ClusterDeletedTopicRecord::read);
 
     private static final RecordType[] TYPES = values();
 
@@ -100,6 +119,11 @@ public enum RecordType {
         throw new IllegalStateException(
                 "metadata log: record type %d version %d at offset %d is not known to this version"
                         .formatted(number, version, record.offset()));
+    }
+
+    /** Whether a record has this type. */
+    boolean matches(Record record) {
+        return record.key().getShort(record.key().readerIndex()) == number;
     }
 
     private interface Reader {

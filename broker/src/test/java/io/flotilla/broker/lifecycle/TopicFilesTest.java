@@ -118,6 +118,18 @@ class TopicFilesTest extends RecoveryFixture {
         assertThat(files.exists(log)).isFalse();
     }
 
+    /** A broker that falls behind the start of the metadata log gets such an image from a snapshot. */
+    @Test
+    void aRunningBrokerSetsAsideATopicThatIsMissingWithoutADeletion() throws IOException {
+        cluster.createTopic("stray", 1);
+        cluster.produce("stray", cluster.awaitLeader(), Batches.of("precious"));
+        cluster.forgetTopic("stray");
+        cluster.loop.advance(1_000);
+        assertThat(cluster.broker(2).files.list(Path.of("/data")))
+                .doesNotContain("stray-0")
+                .anyMatch(name -> name.startsWith("stray") && name.endsWith("-stray"));
+    }
+
     @Test
     void dataThatMetadataDoesNotKnowIsSetAsideAndNotRemoved() throws IOException {
         cluster.createTopic("stray", 1);

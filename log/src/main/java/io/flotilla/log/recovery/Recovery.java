@@ -118,6 +118,9 @@ public final class Recovery {
             commitMark = Math.max(commitMark, snapshot.index());
             state = new LogState(snapshot);
             Outcome damage = checkSegments();
+            if (damage == null && isCheckedInFull) {
+                damage = checkBatches();
+            }
             if (damage == null) {
                 return scan();
             }
@@ -142,7 +145,9 @@ public final class Recovery {
             }
         }
         boolean isWhole = !present.isEmpty() && present.get(0) == 0;
-        if (isWhole && isCheckedInFull) {
+        // A crash can leave the first segment behind while later ones that the snapshot dropped are gone.
+        boolean hasDropped = !good.isEmpty() && good.get(0).segments().get(0).baseOffset() > 0;
+        if (isWhole && isCheckedInFull && !hasDropped) {
             // They still say how far the log must reach.
             good.forEach(snapshot -> commitMark = Math.max(commitMark, snapshot.index()));
             return List.of(LogState.emptySnapshot(initialConfiguration));
@@ -187,6 +192,18 @@ public final class Recovery {
                 return damagedIn(segment, new Damage(file, 0, "is missing"));
             } catch (DamagedLogException e) {
                 return damagedIn(segment, e.damage());
+            }
+        }
+        return null;
+    }
+
+    /** Reads every batch that the snapshot covers; returns null if all are intact. */
+    private Outcome checkBatches() throws IOException {
+        for (Segment segment : state.segments()) {
+            DamagedSpot spot = spotIn(segment);
+            if (spot != null) {
+                Path file = SegmentFiles.log(directory, segment.baseOffset());
+                return damagedIn(segment, new Damage(file, spot.position(), "a batch is corrupt"));
             }
         }
         return null;

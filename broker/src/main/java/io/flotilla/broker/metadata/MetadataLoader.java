@@ -1,0 +1,107 @@
+package io.flotilla.broker.metadata;
+
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.wire.message.ClusterSnapshotPartRecord;
+import io.flotilla.wire.record.Record;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the metadata state from the records of the metadata log, wherever that log starts. While the offsets are
+ * consecutive from 0, the loader applies each record and only notes the snapshots. After a gap it ignores all records up to the
+ * next complete snapshot, and continues from that. Not thread-safe.
+ */
+@NullMarked
+public final class MetadataLoader {
+    /** What a record takes in the log beside its key and value when it is alone in its batch, as most are. */
+    private static final int RECORD_OVERHEAD_BYTES = 68;
+
+    /** The leader appends a snapshot at once, and a replica refuses appends when 64 MiB wait for their commit. */
+    private static final int MAX_SNAPSHOT_BYTES = 48 << 20;
+
+    /** Always the result of all records up to its own offset; it stands still between a gap and the next snapshot. */
+    private MetadataState state = new MetadataState();
+
+    private @Nullable SnapshotParts parts;
+    private long snapshotOffset = -1;
+    private int snapshotBytes;
+    private long changedBytes;
+    private long firstChangeMs;
+
+    /** Returns the newest complete state. A snapshot may replace it with another object, so ask again after {@link #replay}. */
+    public MetadataState state() {
+        return state;
+    }
+
+    /**
+     * Takes the next record that the log has.
+     *
+     * @throws IllegalStateException as {@link MetadataState#replay} does
+     */
+    public void replay(Record record) {
+        boolean afterGap = record.offset() > state.offset + 1;
+        if (RecordType.SNAPSHOT_PART.matches(record)) {
+            replayPart(record, afterGap);
+        } else if (!afterGap) {
+            state.replay(record);
+            parts = null;
+            firstChangeMs = changedBytes == 0 ? record.timestamp() : firstChangeMs;
+            changedBytes += RECORD_OVERHEAD_BYTES + record.value().readableBytes();
+        }
+    }
+
+    private void replayPart(Record record, boolean afterGap) {
+        ClusterSnapshotPartRecord part = (ClusterSnapshotPartRecord) RecordType.decode(record);
+        if (!afterGap) {
+            state.offset = record.offset();
+        }
+        if (part.index() == 0) {
+            parts = new SnapshotParts(record.offset(), part.count());
+        }
+        if (parts == null || !parts.add(part, record.offset()) || !parts.isComplete()) {
+            return;
+        }
+        if (afterGap) {
+            state = MetadataSnapshot.read(parts.join(), record.offset());
+        }
+        snapshotOffset = parts.firstOffset();
+        snapshotBytes = parts.size();
+        changedBytes = 0;
+        parts = null;
+    }
+
+    /** Returns the offset at which the last complete snapshot starts, or -1. Once that is committed, the log may start there. */
+    public long snapshotOffset() {
+        return snapshotOffset;
+    }
+
+    /**
+     * Returns whether to write a snapshot now. The changes must also outweigh the last snapshot, so that a large image does not
+     * multiply the writes.
+     *
+     * @param maxBytes of changes since the last snapshot
+     * @param maxAgeMs of the first of these changes; 0 for no limit
+     * @param nowMs milliseconds since the epoch
+     */
+    public boolean isSnapshotDue(long maxBytes, long maxAgeMs, long nowMs) {
+        if (changedBytes == 0 || state.features.formatVersion() < 2) {
+            return false;
+        }
+        return changedBytes >= Math.max(maxBytes, snapshotBytes) || (maxAgeMs > 0 && nowMs - firstChangeMs >= maxAgeMs);
+    }
+
+    /**
+     * Returns a snapshot of the state, as records to append right after the last one replayed, with no other between them.
+     *
+     * @throws IllegalStateException if the snapshot is too large to append
+     */
+    public List<MachineRecord> snapshot() {
+        byte[] snapshot = MetadataSnapshot.write(state);
+        if (snapshot.length > MAX_SNAPSHOT_BYTES) {
+            throw new IllegalStateException(
+                    "the snapshot has " + snapshot.length + " bytes, and the limit is " + MAX_SNAPSHOT_BYTES);
+        }
+        return SnapshotParts.split(snapshot);
+    }
+}

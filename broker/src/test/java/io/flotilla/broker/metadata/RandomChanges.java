@@ -1,0 +1,108 @@
+package io.flotilla.broker.metadata;
+
+import io.flotilla.wire.message.ClusterAssignmentRecord;
+import io.flotilla.wire.message.ClusterBrokerRecord;
+import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
+import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.ClusterPartitionsRecord;
+import io.flotilla.wire.message.ClusterProducerIdsRecord;
+import io.flotilla.wire.message.ClusterTopicRecord;
+import io.flotilla.wire.message.ClusterTopicRemovalRecord;
+import io.flotilla.wire.message.ClusterVotersRecord;
+import io.flotilla.wire.message.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Draws metadata records of every type, with every field in use. A new record type or field belongs here too. */
+final class RandomChanges {
+    private static final int BROKERS = 5;
+
+    private final SplittableRandom random;
+
+    RandomChanges(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    /** Returns a record that may follow a state. */
+    Message next(MetadataState state) {
+        return switch (random.nextInt(16)) {
+            case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9));
+            case 1 -> new ClusterVotersRecord(someBrokers());
+            case 2 -> new ClusterProducerIdsRecord(random.nextLong(1L << 40));
+            case 3 -> state.features.with(Map.of(Feature.FORMAT, 2)).toRecord();
+            case 4 -> config(ConfigResource.BROKER, random.nextBoolean() ? "" : "" + random.nextInt(BROKERS));
+            case 5, 6, 7 -> brokerChange(state);
+            default -> topicChange(state);
+        };
+    }
+
+    private Message brokerChange(MetadataState state) {
+        int id = random.nextInt(BROKERS);
+        if (state.brokers.containsKey(id) && random.nextInt(8) == 0) {
+            return new ClusterBrokerRemovalRecord(id);
+        }
+        return ClusterBrokerRecord.builder()
+                .brokerId(id)
+                .incarnation(random.nextLong())
+                .host("host-" + random.nextInt(9))
+                .port(9000 + random.nextInt(9))
+                .rack(random.nextBoolean() ? null : "rack-" + random.nextInt(9))
+                .directories(someBrokers().stream().map(n -> new UUID(id, n)).toList())
+                .features(List.of(new ClusterBrokerRecord.Feature("feature", (short) random.nextInt(9))))
+                .holdsLevels(random.nextBoolean())
+                .build();
+    }
+
+    private Message topicChange(MetadataState state) {
+        String name = "topic." + random.nextInt(8);
+        TopicInfo topic = state.topicsByName.get(name);
+        if (topic == null) {
+            return new ClusterTopicRecord(
+                    name,
+                    new UUID(random.nextLong(), random.nextLong()),
+                    somePartitions().map(ClusterTopicRecord.Partition::new).toList());
+        }
+        return switch (random.nextInt(8)) {
+            case 0 -> new ClusterTopicRemovalRecord(topic.id());
+            case 1 ->
+                new ClusterPartitionsRecord(
+                        topic.id(),
+                        topic.partitions(),
+                        somePartitions()
+                                .map(ClusterPartitionsRecord.Partition::new)
+                                .toList());
+            case 2, 3 -> config(ConfigResource.TOPIC, name);
+            default ->
+                new ClusterAssignmentRecord(
+                        topic.id(),
+                        random.nextInt(topic.partitions()),
+                        someBrokers(),
+                        maybeBrokers(),
+                        maybeBrokers(),
+                        maybeBrokers());
+        };
+    }
+
+    /** Some values are long, so that some snapshots have several parts. */
+    private Message config(byte type, String resource) {
+        String value = random.nextInt(3) == 0 ? null : "v".repeat(1 << random.nextInt(14));
+        return new ClusterConfigRecord(type, resource, "name-" + random.nextInt(2), value);
+    }
+
+    private Stream<List<Integer>> somePartitions() {
+        return IntStream.range(0, 1 + random.nextInt(3)).mapToObj(partition -> someBrokers());
+    }
+
+    private List<Integer> maybeBrokers() {
+        return random.nextInt(3) == 0 ? someBrokers() : List.of();
+    }
+
+    private List<Integer> someBrokers() {
+        return random.ints(3, 0, BROKERS).distinct().boxed().toList();
+    }
+}
