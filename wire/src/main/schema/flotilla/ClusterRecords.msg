@@ -17,6 +17,10 @@ data ClusterBrokerRecord versions 0-1 flexible 0+
     name          string
     highestLevel  int16
   holdsLevels   bool       1+ tag 1    # it forbids automatic upgrades of feature levels
+  endpoints     []Endpoint 1+ tag 2    # its listeners for clients; skipped and dropped like the features
+    listener      string
+    host          string
+    port          int32
 
 # A new topic with its partitions, in order from 0; the preferred leader is the first replica.
 data ClusterTopicRecord versions 0 flexible 0+

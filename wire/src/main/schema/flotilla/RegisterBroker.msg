@@ -14,6 +14,11 @@ request
     name          string
     highestLevel  int16
   holdsLevels   bool       1+ tag 1    # it forbids automatic upgrades of feature levels
+  endpoints     []Endpoint 1+ tag 2    # its listeners for clients; skipped and dropped like the features
+    listener      string
+    host          string
+    port          int32
+  configuredClusterId string? 1+ = null tag 3   # its cluster.id: a new cluster takes it, and another cluster refuses the broker
 
 response
   errorCode     int16

@@ -4,7 +4,6 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.env.Network;
 import io.flotilla.broker.http.MetricsServer;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
@@ -52,7 +51,7 @@ public final class Broker {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final AtomicBoolean environmentCloses = new AtomicBoolean();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private Network.Listener listener;
+    private BoundListeners listener;
     private MetricsServer metricsServer;
     private MetadataImage previous = MetadataImage.EMPTY;
     private boolean settling;
@@ -106,6 +105,7 @@ public final class Broker {
             Rules rules,
             Runnable closeEnvironment)
             throws StartException {
+        config.warning().ifPresent(LOG::warn);
         BrokerParts parts = null;
         Broker broker = null;
         try {
@@ -137,16 +137,7 @@ public final class Broker {
             metricsServer = new MetricsServer(
                     new InetSocketAddress(metricsAddress.host(), metricsAddress.port()), metrics, readiness.health());
         }
-        HostPort address = config.listener();
-        listener = environment
-                .network()
-                .listen(
-                        address.host().isEmpty()
-                                ? new InetSocketAddress(address.port())
-                                : new InetSocketAddress(address.host(), address.port()),
-                        config.get(BrokerProperties.SOCKET_REQUEST_MAX_BYTES),
-                        () -> parts.peerLinks().accept(dispatcher::client, dispatcher::peer));
-        LOG.info("Broker {} listens on {}", config.nodeId(), listener.address());
+        listener = BoundListeners.bind(config, environment.network(), dispatcher, parts.peerLinks());
     }
 
     private void join() {

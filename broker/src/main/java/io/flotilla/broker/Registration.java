@@ -46,6 +46,13 @@ final class Registration {
                 .directories(parts.directories().workingIds())
                 .features(support.toList(RegisterBrokerRequest.Feature::new))
                 .holdsLevels(support.holdsLevels())
+                .endpoints(config.listeners().advertised().stream()
+                        .map(endpoint -> new RegisterBrokerRequest.Endpoint(
+                                endpoint.listener(),
+                                endpoint.address().host(),
+                                endpoint.address().port()))
+                        .toList())
+                .configuredClusterId(config.get(BrokerProperties.CLUSTER_ID))
                 .build();
         return new BrokerRegistrar(parts.metadataLoop(), parts.controller(), request)
                 .register()
@@ -67,7 +74,7 @@ final class Registration {
     /**
      * Whether the cluster knows this process and its log directories. A request that an earlier process of this broker made may
      * have arrived late and have undone the registration; a directory may have failed since. A metadata leader of
-     * format version 1 records no feature levels, so this broker asks until a newer one leads.
+     * format version 1 records no feature levels and no endpoints, so this broker asks until a newer one leads.
      */
     private boolean isAsItIs() {
         MetadataImage image = parts.metadata().image();

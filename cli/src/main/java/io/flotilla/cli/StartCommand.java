@@ -41,13 +41,23 @@ final class StartCommand implements Callable<Integer> {
             description = "Replace a property of the file; may be repeated.")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
+    @Option(
+            names = "--container",
+            paramLabel = "DIR",
+            description =
+                    "Run as the container image does: read FLOTILLA_*, KAFKA_* and CLUSTER_ID from the environment, listen on"
+                            + " all interfaces, and keep the data in DIR unless the properties name another directory.")
+    private String containerData;
+
     @Override
     public Integer call() throws IOException {
         followHostNames();
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new ParameterException(spec.commandLine(), file + " does not exist, or is no file that can be read");
         }
-        BrokerConfig config = BrokerConfig.load(file, overrides);
+        BrokerConfig config = containerData == null
+                ? BrokerConfig.load(file, overrides)
+                : BrokerConfig.loadInContainer(file, System.getenv(), overrides, containerData);
         Broker broker;
         try {
             broker = Broker.start(config);

@@ -20,9 +20,9 @@ class StartCommandTest extends CommandFixture {
         assertThat(flotilla("start", file.toString())).isEqualTo(2);
         assertThat(err())
                 .isEqualTo("flotilla: " + file + ":2: unknown property num.partition; did you mean num.partitions?\n");
-        Files.write(file, new byte[] {'#', (byte) 0xE9});
+        Files.write(file, new byte[] {'#', 0});
         assertThat(flotilla("start", file.toString())).isEqualTo(2);
-        assertThat(err()).endsWith("flotilla: " + file + " is not in UTF-8; save it in that encoding\n");
+        assertThat(err()).startsWith("flotilla: " + file + ":1: ").endsWith("save the file as UTF-8\n");
         assertThat(flotilla("start", dir.resolve("nothing").toString())).isEqualTo(2);
         assertThat(flotilla("start", dir.toString())).isEqualTo(2);
     }

@@ -1,13 +1,12 @@
 package io.flotilla.broker.config;
 
-import io.flotilla.broker.config.PropertyFile.Entry;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,11 +20,23 @@ public final class BrokerConfig {
     private static final int KEY_MAP_SHARE = 4;
 
     private final SortedMap<String, String> texts;
+    private final SortedMap<String, String> derived;
     private final SortedMap<String, Object> values;
+    private final Listeners listeners;
+    private final Optional<String> warning;
 
-    private BrokerConfig(SortedMap<String, String> texts, SortedMap<String, Object> values) {
+    /** Takes values that {@link ConfigReader} has checked. */
+    BrokerConfig(
+            SortedMap<String, String> texts,
+            SortedMap<String, String> derived,
+            SortedMap<String, Object> values,
+            Listeners listeners,
+            Optional<String> warning) {
         this.texts = Collections.unmodifiableSortedMap(texts);
+        this.derived = Collections.unmodifiableSortedMap(derived);
         this.values = values;
+        this.listeners = listeners;
+        this.warning = warning;
     }
 
     /**
@@ -36,8 +47,27 @@ public final class BrokerConfig {
      * @throws IOException when the file cannot be read
      */
     public static BrokerConfig load(Path file, Map<String, String> overrides) throws IOException {
-        List<Entry> entries = new ArrayList<>(PropertyFile.read(file));
-        return ConfigReader.read(file.toString(), entries, overrides);
+        return new ConfigReader(file.toString())
+                .file(PropertyFile.read(file))
+                .overrides(overrides)
+                .finish();
+    }
+
+    /**
+     * Reads the properties of a container: overrides win over the environment, that over the file, and that over a container's
+     * defaults. Throws what {@link #load} throws.
+     *
+     * @param dataDirectory the default of {@code log.dir}
+     */
+    public static BrokerConfig loadInContainer(
+            Path file, Map<String, String> environment, Map<String, String> overrides, String dataDirectory)
+            throws IOException {
+        return new ConfigReader(file.toString())
+                .file(PropertyFile.read(file))
+                .environment(environment)
+                .overrides(overrides)
+                .containerDefaults(dataDirectory)
+                .finish();
     }
 
     /**
@@ -46,12 +76,7 @@ public final class BrokerConfig {
      * @throws ConfigException when any is refused
      */
     public static BrokerConfig of(Map<String, String> properties) {
-        return ConfigReader.read("configuration", List.of(), properties);
-    }
-
-    /** Values that were parsed already; for {@link ConfigReader}. */
-    static BrokerConfig parsed(SortedMap<String, String> texts, SortedMap<String, Object> values) {
-        return new BrokerConfig(texts, values);
+        return new ConfigReader("configuration").overrides(properties).finish();
     }
 
     /** The value that counts: the one set, else the default, else null. */
@@ -71,19 +96,32 @@ public final class BrokerConfig {
         return texts;
     }
 
+    /** Defaults that follow from other properties, by name. */
+    public SortedMap<String, String> derivedDefaults() {
+        return derived;
+    }
+
+    /** One line that names the settings that were accepted without effect, if there are any. */
+    public Optional<String> warning() {
+        return warning;
+    }
+
     public int nodeId() {
         return get(BrokerProperties.NODE_ID);
     }
 
-    /** Where this broker accepts connections; port 0 lets the system choose, for tests. */
-    public HostPort listener() {
-        return get(BrokerProperties.LISTENERS);
+    public Listeners listeners() {
+        return listeners;
     }
 
-    /** The address others connect to. */
+    /** Where the inter-broker listener accepts connections; port 0 lets the system choose, for tests. */
+    public HostPort listener() {
+        return listeners.interBroker().bind();
+    }
+
+    /** The address that the inter-broker listener advertises. */
     public HostPort advertised() {
-        HostPort advertised = get(BrokerProperties.ADVERTISED_LISTENERS);
-        return advertised == null ? listener() : advertised;
+        return listeners.interBroker().advertised();
     }
 
     /**

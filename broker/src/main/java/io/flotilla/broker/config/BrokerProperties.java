@@ -21,13 +21,27 @@ public final class BrokerProperties {
             .mustBeSet()
             .doc("This broker's number, unique in the cluster and never reused for another data directory.");
 
+    public static final Property<Integer> BROKER_ID = Property.integer("broker.id")
+            .range(-1, INT_MAX)
+            .doc("Kafka's older name for `node.id`. If both are set, they must be equal.");
+
+    public static final Property<String> CLUSTER_ID = Property.parsed(
+                    "cluster.id", ValueType.STRING, "ASCII text without spaces", Parsers::clusterId)
+            .emptyIsUnset()
+            .doc(
+                    "The id that a new cluster gets. A cluster with another id refuses this broker. Unset: a new cluster gets a random id.");
+
     public static final Property<List<String>> PROCESS_ROLES = Property.parsed(
-                    "process.roles", ValueType.LIST, "broker,controller", Parsers::roles)
+                    "process.roles", ValueType.LIST, "broker,controller or broker", Parsers::roles)
             .byDefault("broker,controller")
-            .doc("Accepted, without effect: every Flotilla process is both.");
+            .emptyIsUnset()
+            .doc(
+                    "Every process is a broker, and `controller.quorum.voters` decides which are controllers too. A process that"
+                            + " is only a controller is refused.");
 
     public static final Property<SortedMap<Integer, HostPort>> VOTERS = Property.parsed(
                     "controller.quorum.voters", ValueType.LIST, "id@host:port,...", Parsers::voters)
+            .emptyIsUnset()
             .doc(
                     "The brokers that vote on the cluster's metadata when the cluster starts for the first time, with the addresses"
                             + " brokers reach them at; the same on every broker. Later the voters change at run time, and what the"
@@ -35,22 +49,13 @@ public final class BrokerProperties {
                             + " there is a cluster. A broker not among them joins the cluster and follows the metadata. Unset: this"
                             + " broker is a cluster of its own.");
 
-    public static final Property<HostPort> LISTENERS = Property.parsed(
-                    "listeners", ValueType.LIST, "PLAINTEXT://host:port", Parsers::listener)
-            .byDefault("PLAINTEXT://127.0.0.1:9092")
-            .doc("Where this broker accepts clients and other brokers. Loopback by default, because there is no"
-                    + " authentication yet; an empty host means all interfaces.");
-
-    public static final Property<HostPort> ADVERTISED_LISTENERS = Property.parsed(
-                    "advertised.listeners", ValueType.LIST, "PLAINTEXT://host:port", Parsers::listener)
-            .doc("The address clients are told to connect to. Unset: the one in `listeners`.");
-
     public static final Property<HostPort> METRICS_LISTENER = Property.parsed(
                     "metrics.listener", ValueType.STRING, "host:port", HostPort::parse)
             .byDefault("127.0.0.1:9644")
             .doc("Where metrics (`/metrics`) and health (`/health/live`, `/health/ready`) are served over HTTP.");
 
     public static final Property<String> BROKER_RACK = Property.text("broker.rack")
+            .emptyIsUnset()
             .doc(
                     "The rack, zone or data centre of this broker. Replicas of a partition are spread over racks, and consumers"
                             + " that set `client.rack` read from the replica in theirs.");
@@ -63,6 +68,7 @@ public final class BrokerProperties {
 
     public static final Property<String> REPLICA_SELECTOR = Property.oneOf(
                     "replica.selector.class", RACK_AWARE_SELECTOR, LEADER_SELECTOR)
+            .reading("", LEADER_SELECTOR)
             .byDefault(RACK_AWARE_SELECTOR)
             .doc("Which replica consumers are told to read from: with the first the one in the consumer's rack that has"
                     + " most of the log, with the second always the leader. The names are those of KIP-392; no class"
@@ -77,7 +83,8 @@ public final class BrokerProperties {
 
     // Data directories and threads
 
-    public static final Property<String> LOG_DIR = Property.text("log.dir")
+    public static final Property<String> LOG_DIR = Property.parsed(
+                    "log.dir", ValueType.STRING, "a directory", Parsers::directory)
             .byDefault("data/broker")
             .doc("The directory for all data, used while `log.dirs` is unset. Relative to the working directory.");
 
@@ -158,6 +165,7 @@ public final class BrokerProperties {
 
     public static final Property<Long> QUEUED_MAX_REQUEST_BYTES = Property.longInteger("queued.max.request.bytes")
             .range(1, LONG_MAX)
+            .reading("-1", null)
             .byDefault("268435456")
             .doc("Bytes of requests kept in memory until they are answered, as those with records are, over all"
                     + " connections; while above it, nothing more is read."
@@ -188,8 +196,9 @@ public final class BrokerProperties {
 
     public static final Property<Long> CONNECTIONS_MAX_IDLE_MS = Property.longInteger("connections.max.idle.ms")
             .range(1, LONG_MAX)
+            .reading("-1", Long.toString(LONG_MAX))
             .byDefault("600000")
-            .doc("A client connection without a request for this long is closed, in milliseconds.");
+            .doc("A client connection without a request for this long is closed, in milliseconds; -1: never.");
 
     public static final Property<Integer> SOCKET_SEND_BUFFER = Property.integer("socket.send.buffer.bytes")
             .range(-1, INT_MAX)
@@ -242,10 +251,16 @@ public final class BrokerProperties {
                     "Identity and addresses",
                     List.of(
                             NODE_ID,
+                            BROKER_ID,
+                            CLUSTER_ID,
                             PROCESS_ROLES,
                             VOTERS,
-                            LISTENERS,
-                            ADVERTISED_LISTENERS,
+                            ListenerProperties.BOOTSTRAP_SERVERS,
+                            ListenerProperties.LISTENERS,
+                            ListenerProperties.ADVERTISED_LISTENERS,
+                            ListenerProperties.PROTOCOL_MAP,
+                            ListenerProperties.INTER_BROKER_LISTENER,
+                            ListenerProperties.CONTROLLER_LISTENERS,
                             METRICS_LISTENER,
                             BROKER_RACK,
                             REPLICA_SELECTOR,

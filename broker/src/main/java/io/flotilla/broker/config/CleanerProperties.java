@@ -17,6 +17,7 @@ public final class CleanerProperties {
 
     public static final Property<Long> BACKOFF_MS = Property.longInteger("log.cleaner.backoff.ms")
             .range(1, LONG_MAX)
+            .acceptingFrom(0)
             .byDefault("15000")
             .doc("How long to wait, when there is nothing to compact, before looking again, in milliseconds.");
 
@@ -27,6 +28,7 @@ public final class CleanerProperties {
 
     public static final Property<Long> DEDUPE_BUFFER_BYTES = Property.longInteger("log.cleaner.dedupe.buffer.size")
             .range(1 << 20, LONG_MAX)
+            .acceptingFrom(0)
             .byDefault("134217728")
             .doc(
                     "Most memory for the keys of the partitions that are being compacted, in bytes: 32 for each key. Never more than a"

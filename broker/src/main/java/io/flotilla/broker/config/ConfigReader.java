@@ -1,138 +1,128 @@
 package io.flotilla.broker.config;
 
-import static io.flotilla.broker.config.BrokerProperties.*;
+import static io.flotilla.broker.config.BrokerProperties.BROKER_ID;
+import static io.flotilla.broker.config.BrokerProperties.NODE_ID;
 
 import io.flotilla.broker.config.PropertyFile.Entry;
-import io.flotilla.wire.frame.HostPort;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Turns entries into a {@link BrokerConfig}, or into the list of everything that is wrong with them. Used once. */
+/**
+ * Turns entries into a {@link BrokerConfig}, or into the list of everything that is wrong with them. What is added later replaces
+ * what was added earlier. Used once.
+ */
 final class ConfigReader {
-    private final String source;
-    private final Map<String, Entry> entries = new LinkedHashMap<>();
-    private final SortedMap<String, Object> values = new TreeMap<>();
-    private final List<String> problems = new ArrayList<>();
+    private final ConfigDraft draft;
+    private final IgnoredSettings ignored = new IgnoredSettings();
 
-    private ConfigReader(String source) {
-        this.source = source;
+    /** @param source where the entries come from, for messages about what is missing */
+    ConfigReader(String source) {
+        this.draft = new ConfigDraft(source);
     }
 
-    /**
-     * @param source where the entries come from, for messages about what is missing
-     * @param overrides count instead of the entries of the same name
-     */
-    static BrokerConfig read(String source, List<Entry> entries, Map<String, String> overrides) {
-        ConfigReader reader = new ConfigReader(source);
+    ConfigReader file(List<Entry> entries) {
         for (Entry entry : entries) {
-            Entry before = reader.entries.put(entry.name(), entry);
-            if (before != null) {
-                reader.problem(entry, "is set a second time; the first is at " + before.origin());
+            Entry before = draft.entries.put(entry.name(), entry);
+            if (before != null && !before.value().trim().equals(entry.value().trim())) {
+                draft.problem(entry, "is set a second time; the first is at " + before.origin());
             }
         }
-        overrides.forEach((name, value) -> reader.entries.put(name, new Entry(name, value, "override")));
-        return reader.finish();
+        return this;
     }
 
-    private BrokerConfig finish() {
-        entries.values().forEach(this::parse);
+    ConfigReader environment(Map<String, String> variables) {
+        return replace(new ContainerEnvironment(variables, ignored).entries());
+    }
+
+    ConfigReader overrides(Map<String, String> overrides) {
+        return replace(overrides.entrySet().stream()
+                .map(override -> Entry.literal(override.getKey(), override.getValue(), "override"))
+                .toList());
+    }
+
+    ConfigReader containerDefaults(String dataDirectory) {
+        ContainerEnvironment.addDefaults(draft.entries, dataDirectory);
+        return this;
+    }
+
+    private ConfigReader replace(List<Entry> entries) {
+        // The id has two names, and a new value under either replaces both.
+        List<String> idNames = List.of(NODE_ID.name(), BROKER_ID.name());
+        if (entries.stream().anyMatch(entry -> idNames.contains(entry.name()))) {
+            idNames.forEach(draft.entries::remove);
+        }
+        entries.forEach(entry -> draft.entries.put(entry.name(), entry));
+        return this;
+    }
+
+    BrokerConfig finish() {
+        draft.entries.values().forEach(this::parse);
+        matchIds();
         for (Property<?> property : BrokerProperties.all().values()) {
-            if (property.required() && !entries.containsKey(property.name())) {
-                problems.add(source + ": " + property.name() + " must be set: " + property.doc());
+            String name = property.name();
+            if (property.required() && !draft.entries.containsKey(name) && !draft.derived.containsKey(name)) {
+                draft.problem(name + " must be set: " + property.doc());
             }
         }
+        refuseIfAnyProblem();
+        Optional<Listeners> listeners = ListenerResolver.resolve(draft);
+        DependentLimits.reconcile(draft);
+        refuseIfAnyProblem();
         SortedMap<String, String> texts = new TreeMap<>();
-        entries.values().forEach(entry -> texts.put(entry.name(), entry.value().trim()));
-        BrokerConfig config = BrokerConfig.parsed(texts, values);
-        if (problems.isEmpty()) {
-            checkAddresses(config);
-            checkSizes(config);
+        draft.entries.forEach((name, entry) -> texts.put(name, entry.value().trim()));
+        return new BrokerConfig(texts, draft.derived, draft.values, listeners.orElseThrow(), ignored.warning());
+    }
+
+    private void refuseIfAnyProblem() {
+        if (!draft.problems.isEmpty()) {
+            throw new ConfigException(draft.problems);
         }
-        if (!problems.isEmpty()) {
-            throw new ConfigException(problems);
-        }
-        return config;
     }
 
     private void parse(Entry entry) {
-        Property<?> property = BrokerProperties.all().get(entry.name());
+        Property<?> property = BrokerSettings.find(entry.name());
         if (property == null) {
-            problems.add(entry.origin() + ": unknown property " + entry.name() + hint(entry.name()));
+            draft.problems.add(entry.origin() + ": unknown property " + entry.name() + hint(entry.name()));
             return;
         }
+        // The message quotes the value, so Kafka's texts, which may be secrets, are left out.
+        if (BrokerProperties.all().containsKey(entry.name())) {
+            Optional<String> mistake = TypingMistakes.find(entry);
+            if (mistake.isPresent()) {
+                draft.problem(entry, mistake.get());
+                return;
+            }
+        }
         try {
-            values.put(entry.name(), property.parse(entry.value()));
+            draft.values.put(entry.name(), property.parse(entry.value()));
+            ignored.addIfWithoutEffect(property);
         } catch (IllegalArgumentException e) {
-            problem(entry, e.getMessage());
+            draft.problem(entry, e.getMessage());
+        }
+    }
+
+    private void matchIds() {
+        int brokerId = draft.isSet(BROKER_ID) ? draft.get(BROKER_ID) : -1;
+        if (brokerId >= 0 && !draft.entries.containsKey(NODE_ID.name())) {
+            draft.derive(NODE_ID, brokerId);
+        } else if (brokerId >= 0 && draft.isSet(NODE_ID) && brokerId != draft.get(NODE_ID)) {
+            draft.problem(BROKER_ID, "differs from node.id, " + draft.get(NODE_ID) + "; remove one of them");
+        } else if (!draft.entries.containsKey(BROKER_ID.name()) && draft.isSet(NODE_ID)) {
+            draft.derive(BROKER_ID, draft.get(NODE_ID));
         }
     }
 
     private static String hint(String name) {
-        String advice = ForeignProperties.advice(name);
-        if (advice != null) {
-            return ": " + advice;
+        if (name.startsWith(";") || name.startsWith("//")) {
+            return "; a comment starts with #";
         }
-        String nearest = NearestName.of(name, BrokerProperties.all().keySet());
+        String nearest = BrokerSettings.nearest(ContainerEnvironment.propertyName(name));
+        if (nearest == null && TopicProperties.all().containsKey(name)) {
+            return "; it is a setting of topics";
+        }
         return nearest != null ? "; did you mean " + nearest + "?" : "; docs/configuration.md lists all of them";
-    }
-
-    private void checkAddresses(BrokerConfig config) {
-        HostPort advertised = config.advertised();
-        if (advertised.wildcard()) {
-            Property<?> set = values.containsKey(ADVERTISED_LISTENERS.name()) ? ADVERTISED_LISTENERS : LISTENERS;
-            problem(
-                    set,
-                    "nobody can connect to " + advertised
-                            + "; set advertised.listeners to an address that others reach");
-        }
-        HostPort own = config.voters().get(config.nodeId());
-        if (own != null && !own.equals(advertised) && !mayBe(own, config.listener())) {
-            problem(VOTERS, "gives this broker the address " + own + ", but it listens at " + advertised);
-        }
-    }
-
-    /** Whether a connection to this address may arrive at this listener. */
-    private static boolean mayBe(HostPort address, HostPort listener) {
-        return address.equals(listener) || listener.wildcard() && address.port() == listener.port();
-    }
-
-    private void checkSizes(BrokerConfig config) {
-        atMost(MESSAGE_MAX_BYTES, config.get(MESSAGE_MAX_BYTES), SOCKET_REQUEST_MAX_BYTES, config);
-        atMost(SOCKET_REQUEST_MAX_BYTES, config.get(SOCKET_REQUEST_MAX_BYTES), QUEUED_MAX_REQUEST_BYTES, config);
-        atMost(
-                GroupProperties.MIN_SESSION_TIMEOUT_MS,
-                config.get(GroupProperties.MIN_SESSION_TIMEOUT_MS),
-                GroupProperties.MAX_SESSION_TIMEOUT_MS,
-                config);
-        // With fewer than two heartbeats per timeout, one late packet starts an election.
-        long half = config.get(RAFT_ELECTION_MS) / 2;
-        atMost(RAFT_HEARTBEAT_MS, config.get(RAFT_HEARTBEAT_MS), half, "half of " + RAFT_ELECTION_MS);
-    }
-
-    private void atMost(Property<?> property, long value, Property<? extends Number> limit, BrokerConfig config) {
-        atMost(property, value, config.get(limit).longValue(), limit.name());
-    }
-
-    private void atMost(Property<?> property, long value, long limit, String meaning) {
-        if (value > limit) {
-            problem(property, value + " is more than " + meaning + ", " + limit);
-        }
-    }
-
-    private void problem(Property<?> property, String what) {
-        Entry entry = entries.get(property.name());
-        if (entry != null) {
-            problem(entry, what);
-        } else {
-            problems.add(source + ": " + property.name() + " (default): " + what);
-        }
-    }
-
-    private void problem(Entry entry, String what) {
-        problems.add(entry.origin() + ": " + entry.name() + ": " + what);
     }
 }

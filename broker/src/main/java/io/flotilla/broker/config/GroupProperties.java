@@ -19,6 +19,7 @@ public final class GroupProperties {
 
     public static final Property<Integer> OFFSETS_SEGMENT_BYTES = Property.integer("offsets.topic.segment.bytes")
             .range(16_384, INT_MAX)
+            .acceptingFrom(1)
             .byDefault("104857600")
             .doc(
                     "`segment.bytes` of `__consumer_offsets`. Counts when the topic is created. Only closed segments are compacted.");
@@ -41,6 +42,7 @@ public final class GroupProperties {
 
     public static final Property<Integer> MIN_SESSION_TIMEOUT_MS = Property.integer("group.min.session.timeout.ms")
             .range(1, INT_MAX)
+            .acceptingFrom(0)
             .byDefault("6000")
             .doc("Shortest session timeout a group member may ask for, in milliseconds.");
 

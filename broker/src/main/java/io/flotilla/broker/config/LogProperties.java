@@ -42,6 +42,7 @@ public final class LogProperties {
 
     public static final Property<Integer> LOG_INDEX_INTERVAL_BYTES = Property.integer("log.index.interval.bytes")
             .range(256, INT_MAX)
+            .acceptingFrom(0)
             .byDefault("4096")
             .changeable()
             .doc("Bytes of a segment between two entries of its indexes.");
@@ -101,6 +102,7 @@ public final class LogProperties {
 
     public static final Property<Long> LOG_RETENTION_BYTES = Property.longInteger("log.retention.bytes")
             .range(-1, LONG_MAX)
+            .acceptingFrom(Long.MIN_VALUE)
             .byDefault("-1")
             .changeable()
             .doc("Old segments are deleted while a partition is larger than this, in bytes. -1: no limit.");

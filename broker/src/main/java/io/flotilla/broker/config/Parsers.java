@@ -1,6 +1,8 @@
 package io.flotilla.broker.config;
 
 import io.flotilla.wire.frame.HostPort;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -9,27 +11,41 @@ import java.util.TreeMap;
 
 /** Readers of the values that are more than a number or a word. Each refuses with what is wrong and what is allowed. */
 final class Parsers {
-    private static final String PROTOCOL = "PLAINTEXT://";
-
     private Parsers() {}
-
-    static HostPort listener(String text) {
-        if (text.indexOf(',') >= 0) {
-            throw new IllegalArgumentException("'" + text
-                    + "' names several listeners; clients and brokers share one, write " + PROTOCOL + "host:port");
-        }
-        if (!text.startsWith(PROTOCOL)) {
-            throw new IllegalArgumentException("'" + text + "' must be " + PROTOCOL + "host:port");
-        }
-        return HostPort.parse(text.substring(PROTOCOL.length()));
-    }
 
     static List<String> roles(String text) {
         List<String> roles = items(text);
-        if (!(roles.size() == 2 && roles.contains("broker") && roles.contains("controller"))) {
-            throw new IllegalArgumentException("'" + text + "' is not allowed; must be broker,controller");
+        if (roles.equals(List.of("controller"))) {
+            throw new IllegalArgumentException(
+                    "there are no separate controllers: write broker,controller and give this node a"
+                            + " listener for clients, or remove it and name three brokers in controller.quorum.voters");
+        }
+        if (!roles.contains("broker") || !List.of("broker", "controller").containsAll(roles)) {
+            throw new IllegalArgumentException("'" + text + "' is not allowed; must be broker,controller or broker");
         }
         return roles;
+    }
+
+    static String clusterId(String text) {
+        if (!text.matches("\\p{Graph}{1,255}")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not allowed; must be 1 to 255 ASCII characters without spaces");
+        }
+        return text;
+    }
+
+    static String directory(String text) {
+        if (text.isEmpty()) {
+            throw new IllegalArgumentException("must not be empty; remove the line to leave it unset");
+        }
+        try {
+            return Path.of(text).toString();
+        } catch (InvalidPathException e) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a file name in this process's locale; start the broker"
+                            + " with a UTF-8 locale, such as LC_ALL=C.UTF-8",
+                    e);
+        }
     }
 
     static SortedMap<Integer, HostPort> voters(String text) {
@@ -61,7 +77,7 @@ final class Parsers {
         if (directories.stream().distinct().count() < directories.size()) {
             throw new IllegalArgumentException("'" + text + "' names a directory twice");
         }
-        return directories;
+        return directories.stream().map(Parsers::directory).toList();
     }
 
     private static int nodeId(String text) {
@@ -76,7 +92,7 @@ final class Parsers {
         throw new IllegalArgumentException("'" + text + "' is not a node id; must be 0 or more");
     }
 
-    private static List<String> items(String text) {
+    static List<String> items(String text) {
         return Arrays.stream(text.split(",", -1)).map(String::trim).toList();
     }
 }

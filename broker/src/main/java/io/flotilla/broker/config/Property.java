@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
  * @param <T> the value as the program reads it
  */
 public final class Property<T> {
+    /** How the doc of a property without effect starts. The rest of it is the reason that {@link IgnoredSettings} gives. */
+    static final String NO_EFFECT = "Accepted, without effect: ";
+
     private final String name;
     private final ValueType type;
     private final Function<String, T> parser;
@@ -187,6 +190,7 @@ public final class Property<T> {
         private String defaultText;
         private boolean required;
         private boolean dynamic;
+        private long minimum;
 
         private Draft(String name, ValueType type, String allowed, Function<String, T> parser) {
             this.name = Objects.requireNonNull(name);
@@ -199,16 +203,45 @@ public final class Property<T> {
         public Draft<T> range(long min, long max) {
             boolean openEnded = max == (type == ValueType.INT ? Integer.MAX_VALUE : Long.MAX_VALUE);
             allowed = openEnded ? min + " or more" : min + " to " + max;
+            minimum = min;
             Function<String, T> number = parser;
             parser = text -> {
                 T value = number.apply(text);
                 double size = ((Number) value).doubleValue();
+                if (openEnded && size > max) {
+                    // Kafka writes "no limit" as the largest double.
+                    return number.apply(Long.toString(max));
+                }
                 if (!(size >= min && size <= max)) {
                     throw new NumberFormatException();
                 }
                 return value;
             };
             return this;
+        }
+
+        /** After {@link #range}: also accepts whole numbers down to Kafka's lower bound, and treats them as the range's minimum. */
+        public Draft<T> acceptingFrom(long lowest) {
+            allowed = (lowest == Long.MIN_VALUE ? "any number" : lowest + " or more") + "; less than " + minimum
+                    + " counts as " + minimum;
+            Function<String, T> inRange = parser;
+            parser = text -> {
+                long number = Long.parseLong(text);
+                return inRange.apply(number >= lowest && number < minimum ? Long.toString(minimum) : text);
+            };
+            return this;
+        }
+
+        /** Also accepts a value that Kafka accepts, and reads it as another; null means that the default applies. */
+        public Draft<T> reading(String kafkas, String ours) {
+            Function<String, T> usual = parser;
+            parser = text -> !text.equals(kafkas) ? usual.apply(text) : ours == null ? null : usual.apply(ours);
+            return this;
+        }
+
+        /** An empty value means the same as no line. */
+        public Draft<T> emptyIsUnset() {
+            return reading("", null);
         }
 
         /** The value while nobody sets the property, written as a user would. */

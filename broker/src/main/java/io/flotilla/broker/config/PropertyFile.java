@@ -2,34 +2,39 @@ package io.flotilla.broker.config;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /**
  * Reads a Java properties file and remembers the line of each entry, which {@link Properties} does not. What a line means
  * is left to {@code Properties}.
  */
 final class PropertyFile {
+    /** A name and what separates it from its value. */
+    private static final Pattern NAME = Pattern.compile("^(?:\\\\.|[^\\s=:\\\\])*+\\s*[=:]?");
+
     private PropertyFile() {}
 
     /**
      * One line {@code name=value}.
      *
+     * @param typed the value with its escapes, as it was typed
      * @param origin where it was written, for messages: {@code server.properties:12}
      */
-    record Entry(String name, String value, String origin) {}
+    record Entry(String name, String value, String typed, String origin, boolean inFile) {
+        /** An entry from the command line or the environment, where there are no escapes. */
+        static Entry literal(String name, String value, String origin) {
+            return new Entry(name, value, value, origin, false);
+        }
+    }
 
     /** The entries in the order of the file, doubles included. */
     static List<Entry> read(Path file) throws IOException {
-        try {
-            return parse(Files.readAllLines(file), file.toString());
-        } catch (CharacterCodingException e) {
-            throw new ConfigException(List.of(file + " is not in UTF-8; save it in that encoding"));
-        }
+        return parse(TextLines.decode(Files.readAllBytes(file), file.toString()), file.toString());
     }
 
     static List<Entry> parse(List<String> lines, String file) {
@@ -43,7 +48,9 @@ final class PropertyFile {
             String origin = file + ":" + (first + 1);
             Properties properties = load(logical.toString(), origin);
             for (String name : properties.stringPropertyNames()) {
-                entries.add(new Entry(name, properties.getProperty(name), origin));
+                String typed =
+                        NAME.matcher(logical.toString().replace("\\\n", " ")).replaceFirst("");
+                entries.add(new Entry(name, properties.getProperty(name), typed, origin, true));
             }
         }
         return entries;

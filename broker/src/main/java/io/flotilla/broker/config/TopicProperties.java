@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
 
 /**
  * Every property of a topic: the one table behind checking, {@link TopicConfig}, DescribeConfigs and the documentation.
- * Names and defaults are Kafka's. What Kafka has and we do not (tiered storage, throttled replicas) is refused, not ignored,
- * so that nobody believes in a setting that does nothing; what is accepted without effect says so in its meaning.
+ * Names and defaults are Kafka's. A setting that is accepted without effect says so in its meaning.
  */
 public final class TopicProperties {
     private static final int INT_MAX = Integer.MAX_VALUE;
@@ -53,6 +52,7 @@ public final class TopicProperties {
     public static final TopicProperty<Long> RETENTION_BYTES = effective(
             longInteger("retention.bytes")
                     .range(-1, LONG_MAX)
+                    .acceptingFrom(Long.MIN_VALUE)
                     .byDefault("-1")
                     .doc("With delete: the oldest segments are removed while a partition is larger than this, in bytes;"
                             + " -1: no limit."),
@@ -122,6 +122,7 @@ public final class TopicProperties {
     public static final TopicProperty<Integer> INDEX_INTERVAL_BYTES = effective(
             integer("index.interval.bytes")
                     .range(256, INT_MAX)
+                    .acceptingFrom(0)
                     .byDefault("4096")
                     .doc("Bytes of a segment between two entries of its indexes."),
             as(LogProperties.LOG_INDEX_INTERVAL_BYTES));
@@ -227,9 +228,11 @@ public final class TopicProperties {
             .byDefault(LONG_MAX_TEXT)
             .doc("Accepted, without effect: every record is on disk before it is acknowledged."));
 
-    public static final TopicProperty<Boolean> UNCLEAN_LEADER_ELECTION =
-            effective(only("false", "unclean.leader.election.enable", ValueType.BOOLEAN, Boolean::valueOf)
-                    .doc("Only replicas that hold every acknowledged record are elected; nothing else is supported."));
+    public static final TopicProperty<Boolean> UNCLEAN_LEADER_ELECTION = accepted(
+            bool("unclean.leader.election.enable")
+                    .byDefault("false")
+                    .doc(
+                            "Accepted, without effect: only a replica with every acknowledged record becomes leader, so enabling it does nothing."));
 
     // Reassignment
 
@@ -248,23 +251,30 @@ public final class TopicProperties {
 
     private static final String TIERED_DOC = "Accepted, without effect: there is no tiered storage.";
 
+    /** Kafka refuses true as well while its brokers have no tiered storage. */
     public static final TopicProperty<Boolean> REMOTE_STORAGE =
             accepted(only("false", "remote.storage.enable", ValueType.BOOLEAN, Boolean::valueOf)
                     .doc(TIERED_DOC));
 
     public static final TopicProperty<Boolean> REMOTE_COPY_DISABLE =
-            accepted(only("false", "remote.log.copy.disable", ValueType.BOOLEAN, Boolean::valueOf)
-                    .doc(TIERED_DOC));
+            accepted(bool("remote.log.copy.disable").byDefault("false").doc(TIERED_DOC));
 
     public static final TopicProperty<Boolean> REMOTE_DELETE_ON_DISABLE =
-            accepted(only("false", "remote.log.delete.on.disable", ValueType.BOOLEAN, Boolean::valueOf)
-                    .doc(TIERED_DOC));
+            accepted(bool("remote.log.delete.on.disable").byDefault("false").doc(TIERED_DOC));
 
-    public static final TopicProperty<Long> LOCAL_RETENTION_MS = accepted(
-            only("-2", "local.retention.ms", ValueType.LONG, Long::valueOf).doc(TIERED_DOC));
+    public static final TopicProperty<Long> LOCAL_RETENTION_MS = accepted(longInteger("local.retention.ms")
+            .range(-2, LONG_MAX)
+            .byDefault("-2")
+            .doc(TIERED_DOC));
 
-    public static final TopicProperty<Long> LOCAL_RETENTION_BYTES = accepted(
-            only("-2", "local.retention.bytes", ValueType.LONG, Long::valueOf).doc(TIERED_DOC));
+    public static final TopicProperty<Long> LOCAL_RETENTION_BYTES = accepted(longInteger("local.retention.bytes")
+            .range(-2, LONG_MAX)
+            .byDefault("-2")
+            .doc(TIERED_DOC));
+
+    /** Internal in Kafka: it can be set, but DescribeConfigs does not list it. */
+    private static final TopicProperty<Integer> INTERNAL_SEGMENT_BYTES = accepted(
+            integer("internal.segment.bytes").doc("Accepted, without effect: segment.bytes can be as small as 16384."));
 
     private static final List<TopicProperty<?>> TABLE = List.of(
             CLEANUP_POLICY,
@@ -312,6 +322,11 @@ public final class TopicProperties {
         return BY_NAME;
     }
 
+    /** The property that a user may set under this name, or null. */
+    public static TopicProperty<?> find(String name) {
+        return name.equals(INTERNAL_SEGMENT_BYTES.name()) ? INTERNAL_SEGMENT_BYTES : BY_NAME.get(name);
+    }
+
     private static <T> TopicProperty<T> effective(Property<T> property, Synonym... synonyms) {
         return new TopicProperty<>(property, List.of(synonyms), true);
     }
@@ -327,7 +342,7 @@ public final class TopicProperties {
     private static Property.Draft<String> throttledReplicas(String name) {
         String allowed = "* or partition:broker,...";
         return Property.parsed(name, ValueType.LIST, allowed, text -> {
-            if (!THROTTLED_REPLICAS.matcher(text).matches()) {
+            if (!THROTTLED_REPLICAS.matcher(text.replaceAll("\\s*,\\s*", ",")).matches()) {
                 throw new IllegalArgumentException("'" + text + "' is not allowed; must be " + allowed);
             }
             return text;

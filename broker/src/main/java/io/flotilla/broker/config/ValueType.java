@@ -5,9 +5,12 @@ public enum ValueType {
     BOOLEAN(1, "boolean"),
     STRING(2, "string"),
     INT(3, "int"),
+    SHORT(4, "short"),
     LONG(5, "long"),
     DOUBLE(6, "double"),
-    LIST(7, "list");
+    LIST(7, "list"),
+    CLASS(8, "class"),
+    PASSWORD(9, "password");
 
     private final byte code;
     private final String label;

@@ -1,6 +1,8 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.Endpoint;
 import io.flotilla.broker.config.GroupProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
@@ -15,6 +17,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
@@ -24,9 +27,11 @@ import io.flotilla.wire.message.RegisterBrokerResponse;
 import io.flotilla.wire.message.UnregisterBrokerResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Lets brokers into the cluster, and out of it: who has data of another one, or the node id of a living one, stays out. */
 final class BrokerRegistration {
@@ -65,8 +70,8 @@ final class BrokerRegistration {
         List<MachineRecord> records = new ArrayList<>();
         String clusterId = state.clusterId;
         if (clusterId == null) {
-            clusterId =
-                    request.clusterId() == null ? Identifiers.text(Identifiers.random(random)) : request.clusterId();
+            String given = givenClusterId(request);
+            clusterId = given == null ? Identifiers.text(Identifiers.random(random)) : given;
             records.add(RecordType.encode(new ClusterIdRecord(clusterId)));
             if (request.clusterId() != null) {
                 records.addAll(beginAnew());
@@ -87,7 +92,8 @@ final class BrokerRegistration {
                     request.rack(),
                     request.directories(),
                     support.toList(ClusterBrokerRecord.Feature::new),
-                    support.holdsLevels())));
+                    support.holdsLevels(),
+                    broker(request).recordedEndpoints())));
         }
         if (!state.brokers.containsKey(request.brokerId())) {
             records.addAll(replicasOfOffsets(request.brokerId()));
@@ -98,6 +104,18 @@ final class BrokerRegistration {
                 .automatic());
         return new Outcome<>(
                 records, RegisterBrokerResponse.builder().clusterId(clusterId).build());
+    }
+
+    /** The id that the cluster has, or that data or properties give to a new one; null if it gets a random id. */
+    private String givenClusterId(RegisterBrokerRequest request) {
+        return Stream.of(
+                        state.clusterId,
+                        request.clusterId(),
+                        config.get(BrokerProperties.CLUSTER_ID),
+                        request.configuredClusterId())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Before the broker's own record, by which partitions of which it has no log are known to have had one. */
@@ -135,6 +153,13 @@ final class BrokerRegistration {
                     ErrorCode.INCONSISTENT_CLUSTER_ID,
                     "The data of broker %d belongs to cluster %s, this is cluster %s"
                             .formatted(id, request.clusterId(), state.clusterId));
+        }
+        String configured = request.configuredClusterId();
+        if (configured != null && !configured.equals(givenClusterId(request))) {
+            throw new Refusal(
+                    ErrorCode.INCONSISTENT_CLUSTER_ID,
+                    "Broker %d has cluster.id (CLUSTER_ID in a container) %s, but this is cluster %s; correct or remove the setting"
+                            .formatted(id, configured, givenClusterId(request)));
         }
         checkLevels(id, FeatureSupport.of(request));
         Long known = state.incarnations.get(id);
@@ -200,10 +225,16 @@ final class BrokerRegistration {
         }
     }
 
+    private static BrokerInfo broker(RegisterBrokerRequest request) {
+        List<Endpoint> endpoints = request.endpoints().stream()
+                .map(endpoint -> new Endpoint(endpoint.listener(), new HostPort(endpoint.host(), endpoint.port())))
+                .toList();
+        return new BrokerInfo(request.brokerId(), request.host(), request.port(), request.rack(), endpoints);
+    }
+
     private boolean isNews(RegisterBrokerRequest request) {
-        BrokerInfo asked = new BrokerInfo(request.brokerId(), request.host(), request.port(), request.rack());
         Long incarnation = state.incarnations.get(request.brokerId());
-        return !asked.equals(state.brokers.get(request.brokerId()))
+        return !broker(request).equals(state.brokers.get(request.brokerId()))
                 || !FeatureSupport.of(request).equals(state.featureSupport.get(request.brokerId()))
                 || incarnation == null
                 || incarnation != request.incarnation()

@@ -50,7 +50,7 @@ final class ConfigChanges {
         Set<ConfigResource> repeated = Duplicates.in(request.resources(), ConfigChanges::resource);
         List<AlterConfigsResponse.Resource> results = new ArrayList<>();
         for (AlterConfigsRequest.Resource asked : request.resources()) {
-            Refusal refusal = change(resource(asked), repeated, () -> replacement(asked));
+            Refusal refusal = change(resource(asked), repeated, request.validateOnly(), () -> replacement(asked));
             results.add(AlterConfigsResponse.Resource.builder()
                     .resourceType(asked.resourceType())
                     .resourceName(asked.resourceName())
@@ -67,7 +67,7 @@ final class ConfigChanges {
         Set<ConfigResource> repeated = Duplicates.in(request.resources(), ConfigChanges::resource);
         List<IncrementalAlterConfigsResponse.Resource> results = new ArrayList<>();
         for (IncrementalAlterConfigsRequest.Resource asked : request.resources()) {
-            Refusal refusal = change(resource(asked), repeated, () -> changed(asked));
+            Refusal refusal = change(resource(asked), repeated, request.validateOnly(), () -> changed(asked));
             results.add(IncrementalAlterConfigsResponse.Resource.builder()
                     .resourceType(asked.resourceType())
                     .resourceName(asked.resourceName())
@@ -90,7 +90,10 @@ final class ConfigChanges {
 
     /** @return null when done */
     private Refusal change(
-            ConfigResource resource, Set<ConfigResource> repeated, Supplier<SortedMap<String, String>> wanted) {
+            ConfigResource resource,
+            Set<ConfigResource> repeated,
+            boolean validateOnly,
+            Supplier<SortedMap<String, String>> wanted) {
         try {
             if (repeated.contains(resource)) {
                 throw Duplicates.refusal("resource " + resource.name());
@@ -101,6 +104,11 @@ final class ConfigChanges {
                 ConfigRules.checkTopic(after, layers);
             } else {
                 ConfigRules.checkBroker(after);
+            }
+            NewSettings added = new NewSettings(resource, before, after);
+            added.requireReadable(state.features);
+            if (!validateOnly) {
+                added.warnOfIgnored();
             }
             addDifference(resource, before, after);
             return null;

@@ -1,13 +1,12 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.NearestName;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.config.TopicProperty;
 import io.flotilla.wire.frame.ErrorCode;
-import java.util.Collection;
 import java.util.SortedMap;
 
 /** Which dynamic configuration is accepted. Checked before it is stored, so that whoever reads it need not. */
@@ -39,29 +38,28 @@ final class ConfigRules {
     static void checkBroker(SortedMap<String, String> configs) {
         configs.forEach((name, value) -> {
             Property<?> property = brokerProperty(name);
-            if (!property.dynamic()) {
+            parse(property, value);
+            if (!BrokerSettings.isAlterable(property)) {
                 throw new Refusal(
                         ErrorCode.INVALID_REQUEST,
                         name + " cannot be changed while brokers run; set it in the properties file and restart");
             }
-            parse(property, value);
         });
     }
 
     static TopicProperty<?> topicProperty(String name) {
-        TopicProperty<?> property = TopicProperties.all().get(name);
+        TopicProperty<?> property = TopicProperties.find(name);
         if (property == null) {
-            boolean tiered = name.startsWith("remote.") || name.startsWith("local.");
             throw unknown(
-                    "topic", name, tiered ? ": there is no tiered storage" : nearest(name, TopicProperties.all()));
+                    "topic", name, NearestName.of(name, TopicProperties.all().keySet()));
         }
         return property;
     }
 
     static Property<?> brokerProperty(String name) {
-        Property<?> property = BrokerProperties.all().get(name);
+        Property<?> property = BrokerSettings.find(name);
         if (property == null) {
-            throw unknown("broker", name, nearest(name, BrokerProperties.all()));
+            throw unknown("broker", name, BrokerSettings.nearest(name));
         }
         return property;
     }
@@ -74,13 +72,8 @@ final class ConfigRules {
         }
     }
 
-    private static Refusal unknown(String kind, String name, String hint) {
+    private static Refusal unknown(String kind, String name, String nearest) {
+        String hint = nearest == null ? "" : "; did you mean " + nearest + "?";
         return new Refusal(ErrorCode.INVALID_CONFIG, "Unknown %s configuration '%s'%s".formatted(kind, name, hint));
-    }
-
-    private static String nearest(String name, SortedMap<String, ?> known) {
-        Collection<String> names = known.keySet();
-        String nearest = NearestName.of(name, names);
-        return nearest == null ? "" : "; did you mean " + nearest + "?";
     }
 }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -70,9 +71,15 @@ final class TopicCreation {
         try {
             checkName(topic.name());
             SortedMap<String, String> configs = configs(topic);
+            NewSettings settings =
+                    new NewSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), Map.of(), configs);
+            settings.requireReadable(state.features);
             List<List<Integer>> replicas = topic.assignments().isEmpty() ? placed(topic) : assigned(topic);
             UUID id = newId();
             add(topic.name(), id, replicas, configs);
+            if (!validateOnly) {
+                settings.warnOfIgnored();
+            }
             return result(topic.name(), replicas, configs)
                     .topicId(validateOnly ? Message.ZERO_UUID : id)
                     .build();

@@ -3,6 +3,7 @@ package io.flotilla.broker.lifecycle;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.LogRules;
+import io.flotilla.log.dir.KafkaData;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
@@ -80,6 +81,9 @@ public final class LogDirectories {
      */
     public static LogDirectories open(Collection<Path> paths, int nodeId, Environment environment, LogRules rules)
             throws IOException {
+        for (Path path : paths) {
+            KafkaData.refuse(environment.files(), path);
+        }
         List<LogDirectory> opened = new ArrayList<>();
         List<Unusable> unusable = new ArrayList<>();
         try {

@@ -114,7 +114,7 @@ public final class MetadataState {
 
     private void register(ClusterBrokerRecord record, long at) {
         int id = record.brokerId();
-        brokers = brokers.plus(id, new BrokerInfo(id, record.host(), record.port(), record.rack()));
+        brokers = brokers.plus(id, BrokerInfo.of(record));
         incarnations = incarnations.plus(id, record.incarnation());
         registrations = registrations.plus(id, at);
         featureSupport = featureSupport.plus(id, FeatureSupport.of(record));

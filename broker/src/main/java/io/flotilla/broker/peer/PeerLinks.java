@@ -16,12 +16,16 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The links of one broker: a {@link PeerLink} out to each other broker, and the {@link PeerReception} for those that others
  * dialed. Uses the ports of {@code broker.env} only, so it runs on any network.
  */
 public final class PeerLinks implements Peers {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
+
     private final PeerIdentity identity;
     private final Environment environment;
     private final Metrics metrics;
@@ -56,6 +60,17 @@ public final class PeerLinks implements Peers {
     public ConnectionHandler accept(Supplier<ConnectionHandler> client, Supplier<ConnectionHandler> peer) {
         return new AcceptedConnection(
                 client, () -> new PeerCaller(reception, listener, metrics, logThrottle, peer.get()));
+    }
+
+    /** A handler for one connection to a controller listener: it closes a client's. See {@link #accept}. */
+    public ConnectionHandler acceptBrokersOnly(String listenerName, Supplier<ConnectionHandler> peer) {
+        return new BrokersOnly(
+                new PeerCaller(reception, listener, metrics, logThrottle, peer.get()),
+                remote -> logThrottle.log(
+                        LOG.atInfo(),
+                        "Closed a connection from {}: listener {} is in controller.listener.names and serves only brokers",
+                        remote,
+                        listenerName));
     }
 
     /** The cluster of a broker that called this one before this one had a cluster; null if none has. Any thread. */

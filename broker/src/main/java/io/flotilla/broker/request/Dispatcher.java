@@ -30,14 +30,14 @@ public final class Dispatcher {
         metrics.requestBytesInFlight.follow(budget::used);
     }
 
-    /** A handler for one connection from a client. */
-    public ConnectionHandler client() {
-        return new KafkaConnection(this, limits, false);
+    /** A handler for one connection from a client to the listener of this name. */
+    public ConnectionHandler client(String listener) {
+        return new KafkaConnection(this, limits, false, listener);
     }
 
     /** A handler for the requests of another broker, which may use the private APIs too and is not held back by limits. */
     public ConnectionHandler peer() {
-        return new KafkaConnection(this, RequestLimits.unlimited(), true);
+        return new KafkaConnection(this, RequestLimits.unlimited(), true, "");
     }
 
     HandlerTable table() {

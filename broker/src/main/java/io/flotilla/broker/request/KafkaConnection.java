@@ -29,6 +29,7 @@ final class KafkaConnection implements ConnectionHandler {
     private final RequestLimits limits;
     private final LogThrottle logThrottle;
     private final boolean peer;
+    private final String listener;
     private final long id;
     private final Deque<Exchange> inFlight = new ArrayDeque<>();
     /** Requests that were read and have not started, in order. More than one only if they arrived together with the connection's end. */
@@ -48,11 +49,12 @@ final class KafkaConnection implements ConnectionHandler {
     private record Waiting(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {}
 
     /** @param peer whether another broker is at the other end, who may use private APIs */
-    KafkaConnection(Dispatcher dispatcher, RequestLimits limits, boolean peer) {
+    KafkaConnection(Dispatcher dispatcher, RequestLimits limits, boolean peer, String listener) {
         this.dispatcher = dispatcher;
         this.limits = limits;
         this.logThrottle = dispatcher.table().logThrottle();
         this.peer = peer;
+        this.listener = listener;
         this.id = dispatcher.nextConnectionId();
     }
 
@@ -112,7 +114,8 @@ final class KafkaConnection implements ConnectionHandler {
                 clientAddress,
                 id,
                 (int) TimeUnit.NANOSECONDS.toMillis(waitedNanos),
-                false);
+                false,
+                listener);
     }
 
     private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {

@@ -12,6 +12,7 @@ import io.flotilla.broker.env.EventLoop;
  * @param connectionId unique among this broker's connections since it started
  * @param waitedMs how long the request has waited for its turn
  * @param forwarded true when another broker passed the request on
+ * @param listener the name of the listener that the client connected to; empty if another broker sent the request
  */
 public record RequestContext(
         EventLoop loop,
@@ -20,4 +21,18 @@ public record RequestContext(
         String clientAddress,
         long connectionId,
         int waitedMs,
-        boolean forwarded) {}
+        boolean forwarded,
+        String listener) {
+
+    /** The context of a request that came through no listener for clients. */
+    public RequestContext(
+            EventLoop loop,
+            short apiVersion,
+            String clientId,
+            String clientAddress,
+            long connectionId,
+            int waitedMs,
+            boolean forwarded) {
+        this(loop, apiVersion, clientId, clientAddress, connectionId, waitedMs, forwarded, "");
+    }
+}

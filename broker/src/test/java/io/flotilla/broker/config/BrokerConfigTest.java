@@ -63,17 +63,17 @@ class BrokerConfigTest {
             num.partitions            | 0                        | '0' is not allowed; must be 1 to 10000
             num.partitions            | many                     | 'many' is not allowed; must be 1 to 10000
             num.partitions            | 3000000000               | '3000000000' is not allowed; must be 1 to 10000
-            log.retention.bytes       | -2                       | '-2' is not allowed; must be -1 or more
+            log.retention.ms          | -2                       | '-2' is not allowed; must be -1 or more
             write.caching             | yes                      | 'yes' is not allowed; must be true or false
             log.cleanup.policy        | compact,shrink           | must be a comma-separated list of delete or compact, or empty
             log.message.timestamp.type| CreationTime             | must be CreateTime
-            process.roles             | broker                   | must be broker,controller
-            broker.rack               | ''                       | must not be empty
-            listeners                 | SSL://127.0.0.1:9092     | must be PLAINTEXT://host:port
+            process.roles             | controller               | there are no separate controllers
+            log.dir                   | ''                       | must not be empty
+            listeners                 | SSL://127.0.0.1:9092     | TLS and SASL are not supported yet
             listeners                 | PLAINTEXT://127.0.0.1    | has no port
             listeners                 | PLAINTEXT://::1:9092     | write an IPv6 address in [brackets]
             listeners                 | PLAINTEXT://h:70000      | '70000' is not a port
-            listeners                 | PLAINTEXT://a:1,PLAINTEXT://b:2 | names several listeners
+            listeners                 | PLAINTEXT://a:1,PLAINTEXT://b:2 | PLAINTEXT appears twice
             controller.quorum.voters  | 127.0.0.1:9092           | must be id@host:port
             controller.quorum.voters  | 1@a:1,1@b:1              | this id stands twice
             controller.quorum.voters  | 1@a:1,2@a:1              | a:1 stands twice
@@ -96,9 +96,10 @@ class BrokerConfigTest {
             log.segmet.byts           | did you mean log.segment.bytes?
             auto.create.topic.enable  | did you mean auto.create.topics.enable?
             Node.id                   | did you mean node.id?
-            broker.id                 | write node.id
-            zookeeper.connect         | there is no ZooKeeper
-            controller.listener.names | share the one in `listeners`
+            replica.fetch.max.byte    | did you mean replica.fetch.max.bytes?
+            zookeeper.conect          | did you mean zookeeper.connect?
+            KAFKA_NUM_PARTITIONS      | did you mean num.partitions?
+            cleanup.polcy             | did you mean log.cleanup.policy?
             something.else            | docs/configuration.md lists all of them
             """)
     void anUnknownPropertyIsRefusedWithTheNearestName(String name, String hint) {
@@ -111,14 +112,10 @@ class BrokerConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            listeners                  | PLAINTEXT://0.0.0.0:9092 | listeners: nobody can connect to 0.0.0.0:9092
-            listeners                  | PLAINTEXT://:9092        | set advertised.listeners
-            advertised.listeners       | PLAINTEXT://[::]:9092    | advertised.listeners: nobody can connect to [::]:9092
+            listeners                  | PLAINTEXT://0.0.0.0:9092 | listeners: clients cannot connect to 0.0.0.0:9092
+            advertised.listeners       | PLAINTEXT://[::]:9092    | advertised.listeners: clients cannot connect to [::]:9092
             controller.quorum.voters   | 1@h:1,3@h:2              | gives this broker the address h:1
-            message.max.bytes          | 200000000                | is more than socket.request.max.bytes, 104857600
             queued.max.request.bytes   | 1000                     | is more than queued.max.request.bytes, 1000
-            group.max.session.timeout.ms | 1000                   | 6000 is more than group.max.session.timeout.ms, 1000
-            raft.election.timeout.ms   | 150                      | 200 is more than half of raft.election.timeout.ms, 75
             """)
     void valuesThatDoNotGoTogetherAreRefused(String name, String value, String message) {
         assertThat(problems(Map.of("node.id", "1", name, value)))

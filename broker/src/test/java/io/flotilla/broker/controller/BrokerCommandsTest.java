@@ -40,6 +40,25 @@ class BrokerCommandsTest {
     }
 
     @Test
+    void aConfiguredClusterIdNamesANewClusterAndKeepsABrokerOutOfAnother() {
+        assertThat(register(configured(1, "4L6g3nShT-eMCtK--X86sw")).clusterId())
+                .isEqualTo("4L6g3nShT-eMCtK--X86sw");
+        assertThat(error(configured(2, "4L6g3nShT-eMCtK--X86sw"))).isEqualTo(ErrorCode.NONE);
+        assertThat(error(registration(3, 7))).isEqualTo(ErrorCode.NONE);
+        assertThat(error(configured(4, "another"))).isEqualTo(ErrorCode.INCONSISTENT_CLUSTER_ID);
+        assertThat(controller.image().brokers()).containsOnlyKeys(1, 2, 3);
+    }
+
+    private static RegisterBrokerRequest configured(int id, String clusterId) {
+        return RegisterBrokerRequest.builder()
+                .brokerId(id)
+                .host("host")
+                .port(9092)
+                .configuredClusterId(clusterId)
+                .build();
+    }
+
+    @Test
     void registeringAgainChangesNothing() {
         register(registration(1, 7));
         int before = controller.log.size();

@@ -7,15 +7,23 @@ import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
+import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -101,9 +109,45 @@ class ConfigChangesTest {
         assertThat(change(BROKER, "x", op(SET, "message.max.bytes", "1"))).isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "7", op(SET, "message.max.bytes", "1"))).isEqualTo(BROKER_ID_NOT_REGISTERED);
         assertThat(change(BROKER, "", op(SET, "no.such", "1"))).isEqualTo(INVALID_CONFIG);
-        assertThat(change(BROKER, "", op(SET, "num.io.threads", "4"))).isEqualTo(INVALID_REQUEST);
+        assertThat(change(BROKER, "", op(SET, "log.dirs", "elsewhere"))).isEqualTo(INVALID_REQUEST);
         assertThat(replace(TOPIC, "t", "segment.ms", null)).isEqualTo(INVALID_REQUEST);
         assertThat(controller.image().clusterConfigs()).isEmpty();
+    }
+
+    @Test
+    void settingsOfKafkaAreAcceptedUnlessIgnoringThemIsUnsafe() {
+        assertThat(change(TOPIC, "t", op(SET, "unclean.leader.election.enable", "true")))
+                .isEqualTo(NONE);
+        assertThat(change(TOPIC, "t", op(SET, "local.retention.ms", "3600000"))).isEqualTo(NONE);
+        assertThat(change(BROKER, "", op(SET, "num.replica.fetchers", "4"))).isEqualTo(NONE);
+        assertThat(change(BROKER, "1", op(SET, "log.cleaner.threads", "2"))).isEqualTo(NONE);
+        assertThat(controller.image().clusterConfigs()).containsEntry("num.replica.fetchers", "4");
+
+        assertThat(change(BROKER, "", op(SET, "num.replica.fetchers", "many"))).isEqualTo(INVALID_CONFIG);
+        assertThat(change(BROKER, "", op(SET, "transaction.max.timeout.ms", "1")))
+                .isEqualTo(INVALID_REQUEST);
+        assertThat(change(BROKER, "", op(APPEND, "metric.reporters", "com.example.Reporter")))
+                .isEqualTo(INVALID_CONFIG);
+        assertThat(change(BROKER, "1", op(SET, "listener.name.external.ssl.keystore.password", "x")))
+                .isEqualTo(INVALID_CONFIG);
+    }
+
+    @Test
+    void valuesThatFormatVersion1CannotReadWaitForVersion2() {
+        assertThat(change(TOPIC, "t", op(SET, "retention.bytes", "-2"))).isEqualTo(INVALID_CONFIG);
+        assertThat(change(BROKER, "", op(SET, "log.index.interval.bytes", "0"))).isEqualTo(INVALID_CONFIG);
+
+        ClusterFeaturesRecord version2 =
+                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 2)).toRecord();
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(version2)), version2));
+
+        assertThat(change(TOPIC, "t", op(SET, "retention.bytes", "-2"))).isEqualTo(NONE);
+        assertThat(change(BROKER, "", op(SET, "log.index.interval.bytes", "0"))).isEqualTo(NONE);
+        TopicConfig config = TopicConfig.of(
+                topicConfigs(),
+                new ConfigLayers(new TreeMap<>(), controller.image().clusterConfigs(), new TreeMap<>()));
+        assertThat(config.retentionBytes()).isEqualTo(-1);
+        assertThat(config.indexIntervalBytes()).isEqualTo(256);
     }
 
     @Test

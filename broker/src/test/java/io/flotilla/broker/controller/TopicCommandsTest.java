@@ -95,7 +95,7 @@ class TopicCommandsTest {
             assertRefused(topic("t", 1, 1, "retention.ms", "soon"), INVALID_CONFIG);
             assertRefused(topic("t", 1, 1, "retention.ms", null), INVALID_CONFIG);
             assertRefused(topic("t", 1, 1, "compression.type", "rar"), INVALID_CONFIG);
-            assertRefused(topic("t", 1, 1, "unclean.leader.election.enable", "true"), INVALID_CONFIG);
+            assertRefused(topic("t", 1, 1, "unclean.leader.election.enable", "maybe"), INVALID_CONFIG);
             assertRefused(topic("t", 1, 1, "remote.storage.enable", "true"), INVALID_CONFIG);
             assertRefused(
                     topic("t", 1, 1, "min.compaction.lag.ms", "10", "max.compaction.lag.ms", "9"), INVALID_CONFIG);

@@ -43,7 +43,7 @@ public abstract class DispatcherFixture {
     public final TestConnection client = connect();
 
     public TestConnection connect() {
-        TestConnection connection = new TestConnection(loop, dispatcher.client());
+        TestConnection connection = new TestConnection(loop, dispatcher.client("PLAINTEXT"));
         connections.add(connection);
         return connection;
     }

@@ -94,7 +94,7 @@ class ForwardingTest {
     @BeforeEach
     void start() {
         link = new TestConnection(loop, dispatcher(2, there, null).peer());
-        client = new TestConnection(loop, dispatcher(1, here, new Link()).client());
+        client = new TestConnection(loop, dispatcher(1, here, new Link()).client("PLAINTEXT"));
     }
 
     private Dispatcher dispatcher(int nodeId, Handler<?, ?> handler, Peers peers) {

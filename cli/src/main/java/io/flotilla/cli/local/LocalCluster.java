@@ -96,9 +96,9 @@ public final class LocalCluster {
                 """.formatted(id, id, port, port + METRICS_OFFSET, voters, escaped(data), replicas, replicas);
     }
 
-    /** A backslash would be eaten by the properties format. */
+    /** Escapes backslashes, and the characters that a broker would take for a typing mistake. */
     private static String escaped(Path path) {
-        return path.toString().replace("\\", "\\\\");
+        return path.toString().replaceAll("[\\\\#;!$%\"]", "\\\\$0").replace("\u00a0", "\\u00a0");
     }
 
     private static Path brokerDir(Path dir, int id) {

@@ -1,23 +1,28 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.ConfigSource;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.Setting;
 import io.flotilla.broker.config.TopicProperty;
+import io.flotilla.broker.config.ValueType;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import io.flotilla.wire.message.DescribeConfigsResponse.Synonym;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
 /** Words one property's value as DescribeConfigs does: what counts, where it comes from, what else was said. */
 final class ConfigDescriber {
     private final ConfigLayers layers;
+    private final SortedMap<String, String> derivedDefaults;
     private final boolean synonyms;
     private final boolean documentation;
 
-    ConfigDescriber(ConfigLayers layers, DescribeConfigsRequest request) {
+    ConfigDescriber(ConfigLayers layers, SortedMap<String, String> derivedDefaults, DescribeConfigsRequest request) {
+        this.derivedDefaults = derivedDefaults;
         this.layers = layers;
         this.synonyms = request.includeSynonyms();
         this.documentation = request.includeDocumentation();
@@ -31,16 +36,21 @@ final class ConfigDescriber {
 
     /** A property of this broker. */
     Config broker(Property<?> property) {
-        List<Setting> settings = layers.settings(property);
+        List<Setting> settings = new ArrayList<>(layers.settings(property));
+        String derived = derivedDefaults.get(property.name());
+        if (derived != null) {
+            settings.removeIf(setting -> setting.source() == ConfigSource.DEFAULT_CONFIG);
+            settings.add(new Setting(property.name(), derived, ConfigSource.DEFAULT_CONFIG));
+        }
         Setting effective =
                 settings.isEmpty() ? new Setting(property.name(), null, ConfigSource.DEFAULT_CONFIG) : settings.get(0);
-        return entry(property, effective, settings, !property.dynamic());
+        return entry(property, effective, settings, !BrokerSettings.isAlterable(property));
     }
 
     /** A property set for all brokers. */
     Config allBrokers(Property<?> property, String value) {
         Setting setting = new Setting(property.name(), value, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-        return entry(property, setting, List.of(setting), !property.dynamic());
+        return entry(property, setting, List.of(setting), !BrokerSettings.isAlterable(property));
     }
 
     private Config entry(Property<?> property, Setting effective, List<Setting> all, boolean readOnly) {
@@ -48,6 +58,7 @@ final class ConfigDescriber {
                 .name(property.name())
                 .value(effective.value())
                 .readOnly(readOnly)
+                .isSensitive(property.type() == ValueType.PASSWORD)
                 .configSource(effective.source().code())
                 .synonyms(synonyms ? all.stream().map(ConfigDescriber::synonym).toList() : List.of())
                 .configType(property.type().code())

@@ -68,7 +68,7 @@ public final class DescribeClusterHandler implements Handler<DescribeClusterRequ
         }
         return answer.clusterId(image.clusterId() == null ? "" : image.clusterId())
                 .controllerId(cluster.controller())
-                .brokers(brokers.stream()
+                .brokers(BrokerInfo.reachedThrough(context.listener(), brokers).stream()
                         .map(broker -> new DescribeClusterResponse.Broker(
                                 broker.id(),
                                 broker.host(),

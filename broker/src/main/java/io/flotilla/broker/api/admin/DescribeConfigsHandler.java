@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.TopicProperties;
@@ -21,6 +21,8 @@ import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -47,7 +49,7 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         MetadataImage image = metadata.image();
         ConfigLayers layers =
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
-        ConfigDescriber describer = new ConfigDescriber(layers, request);
+        ConfigDescriber describer = new ConfigDescriber(layers, config.derivedDefaults(), request);
         List<DescribeConfigsResponse.Resource> results = new ArrayList<>();
         for (Resource resource : request.resources()) {
             try {
@@ -86,14 +88,19 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
             });
         } else if (resource.isAllBrokers()) {
             image.clusterConfigs().forEach((name, value) -> {
-                Property<?> property = BrokerProperties.all().get(name);
+                Property<?> property = BrokerSettings.find(name);
                 if (property != null && wanted.test(name)) {
                     configs.add(describer.allBrokers(property, value));
                 }
             });
         } else {
             checkThisBroker(resource);
-            BrokerProperties.all().forEach((name, property) -> {
+            SortedMap<String, Property<?>> properties = new TreeMap<>(BrokerSettings.described());
+            // Per-listener settings have no fixed names.
+            image.brokerConfigs(config.nodeId())
+                    .keySet()
+                    .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
+            properties.forEach((name, property) -> {
                 if (wanted.test(name)) {
                     configs.add(describer.broker(property));
                 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.config.Endpoint;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -148,7 +149,16 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
     }
 
     private static DescribeQuorumResponse.Node node(BrokerInfo broker) {
+        List<Endpoint> endpoints = broker.endpoints().isEmpty()
+                ? List.of(new Endpoint("PLAINTEXT", broker.address("")))
+                : broker.endpoints();
         return new DescribeQuorumResponse.Node(
-                broker.id(), List.of(new DescribeQuorumResponse.Listener("PLAINTEXT", broker.host(), broker.port())));
+                broker.id(),
+                endpoints.stream()
+                        .map(endpoint -> new DescribeQuorumResponse.Listener(
+                                endpoint.listener(),
+                                endpoint.address().host(),
+                                endpoint.address().port()))
+                        .toList());
     }
 }

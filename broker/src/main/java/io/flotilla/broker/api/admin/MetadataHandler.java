@@ -2,6 +2,7 @@ package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.api.security.AllowedOperations;
 import io.flotilla.broker.controller.client.TopicCreator;
+import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -32,6 +33,9 @@ import java.util.concurrent.CompletableFuture;
 public final class MetadataHandler implements Handler<MetadataRequest, MetadataResponse> {
     /** From this version on a response may leave a topic's name null. */
     private static final short NULLABLE_NAMES = 12;
+
+    /** From this version on clients know LISTENER_NOT_FOUND. */
+    private static final short LISTENER_ERRORS = 6;
 
     private final ClusterView cluster;
     private final TopicCreator creator;
@@ -104,13 +108,13 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         MetadataImage image = cluster.image();
         List<MetadataResponse.Topic> topics = new ArrayList<>();
         if (asksForAll(context, request)) {
-            image.topics().forEach(topic -> topics.add(described(request, topic)));
+            image.topics().forEach(topic -> topics.add(described(context, request, topic)));
         } else {
             for (MetadataRequest.Topic asked : new LinkedHashSet<>(request.topics())) {
                 TopicInfo topic = byId(asked) ? image.topic(asked.topicId()) : named(image, asked.name());
                 topics.add(
                         topic != null
-                                ? described(request, topic)
+                                ? described(context, request, topic)
                                 : failed(context, request, asked, reason(asked, created)));
             }
         }
@@ -118,7 +122,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         if (request.includeClusterAuthorizedOperations()) {
             answer.clusterAuthorizedOperations(AllowedOperations.ON_CLUSTER);
         }
-        return answer.brokers(cluster.aliveBrokers(image).stream()
+        return answer.brokers(BrokerInfo.reachedThrough(context.listener(), cluster.aliveBrokers(image)).stream()
                         .map(broker ->
                                 new MetadataResponse.Broker(broker.id(), broker.host(), broker.port(), broker.rack()))
                         .toList())
@@ -152,14 +156,15 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         return creation == ErrorCode.NONE ? ErrorCode.LEADER_NOT_AVAILABLE : creation;
     }
 
-    private MetadataResponse.Topic described(MetadataRequest request, TopicInfo topic) {
+    private MetadataResponse.Topic described(RequestContext context, MetadataRequest request, TopicInfo topic) {
         List<MetadataResponse.Partition> partitions = new ArrayList<>(topic.partitions());
         for (int i = 0; i < topic.partitions(); i++) {
             PartitionView view = cluster.partition(topic, i);
+            ErrorCode error = leaderError(context, view);
             partitions.add(new MetadataResponse.Partition(
-                    view.hasLeader() ? ErrorCode.NONE.code() : ErrorCode.LEADER_NOT_AVAILABLE.code(),
+                    error.code(),
                     i,
-                    view.leader(),
+                    error == ErrorCode.NONE ? view.leader() : -1,
                     view.leaderEpoch(),
                     view.replicas(),
                     view.alive(),
@@ -171,6 +176,18 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
                 .isInternal(topic.internal())
                 .partitions(partitions)
                 .build();
+    }
+
+    /** A leader without the listener that the client uses is no leader for that client. */
+    private ErrorCode leaderError(RequestContext context, PartitionView view) {
+        if (!view.hasLeader()) {
+            return ErrorCode.LEADER_NOT_AVAILABLE;
+        }
+        BrokerInfo leader = cluster.image().brokers().get(view.leader());
+        if (leader == null || leader.address(context.listener()) != null) {
+            return ErrorCode.NONE;
+        }
+        return context.apiVersion() >= LISTENER_ERRORS ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.LEADER_NOT_AVAILABLE;
     }
 
     private static MetadataResponse.Topic failed(

@@ -8,6 +8,7 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.netty.buffer.ByteBuf;
@@ -100,7 +101,8 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         return FetchResponse.builder()
                 .sessionId(opened.responseId())
                 .responses(responses)
-                .nodeEndpoints(context.apiVersion() < FIRST_VERSION_WITH_ENDPOINTS ? List.of() : endpoints(answers))
+                .nodeEndpoints(
+                        context.apiVersion() < FIRST_VERSION_WITH_ENDPOINTS ? List.of() : endpoints(context, answers))
                 .build();
     }
 
@@ -117,19 +119,20 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         return records != null && records.isReadable();
     }
 
-    private List<FetchResponse.NodeEndpoint> endpoints(List<FetchResponse.Partition> answers) {
+    private List<FetchResponse.NodeEndpoint> endpoints(RequestContext context, List<FetchResponse.Partition> answers) {
         Map<Integer, FetchResponse.NodeEndpoint> endpoints = null;
         for (FetchResponse.Partition answer : answers) {
             int leader = answer.currentLeader().leaderId();
             BrokerInfo broker = leader < 0 ? null : partitions.broker(leader);
-            if (broker != null) {
+            HostPort address = broker == null ? null : broker.address(context.listener());
+            if (address != null) {
                 endpoints = endpoints == null ? new TreeMap<>() : endpoints;
                 endpoints.put(
                         leader,
                         FetchResponse.NodeEndpoint.builder()
                                 .nodeId(leader)
-                                .host(broker.host())
-                                .port(broker.port())
+                                .host(address.host())
+                                .port(address.port())
                                 .rack(broker.rack())
                                 .build());
             }

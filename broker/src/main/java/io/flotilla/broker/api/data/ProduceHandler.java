@@ -16,6 +16,7 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
@@ -298,13 +299,14 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                         .leaderEpoch(leader.term())
                         .build());
                 BrokerInfo broker = partitions.broker(leader.brokerId());
-                if (broker != null) {
+                HostPort address = broker == null ? null : broker.address(context.listener());
+                if (address != null) {
                     endpoints.put(
                             broker.id(),
                             ProduceResponse.NodeEndpoint.builder()
                                     .nodeId(broker.id())
-                                    .host(broker.host())
-                                    .port(broker.port())
+                                    .host(address.host())
+                                    .port(address.port())
                                     .rack(broker.rack())
                                     .build());
                 }

@@ -7,6 +7,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import java.util.concurrent.CompletableFuture;
@@ -72,11 +73,18 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
         }
         try {
             BrokerInfo broker = coordinators.coordinator(key);
+            HostPort address = broker.address(context.listener());
+            if (address == null) {
+                return nowhere(
+                        key,
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "the coordinator, broker " + broker.id() + ", has no listener " + context.listener());
+            }
             return FindCoordinatorResponse.Coordinator.builder()
                     .key(key)
                     .nodeId(broker.id())
-                    .host(broker.host())
-                    .port(broker.port())
+                    .host(address.host())
+                    .port(address.port())
                     .build();
         } catch (CoordinatorException e) {
             return nowhere(key, e.error(), e.getMessage());

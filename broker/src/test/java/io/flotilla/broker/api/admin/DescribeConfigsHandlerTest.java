@@ -3,7 +3,7 @@ package io.flotilla.broker.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigSource;
 import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.config.ValueType;
@@ -70,7 +70,7 @@ class DescribeConfigsHandlerTest {
         List<Config> configs = describe(BROKER, "0");
         assertThat(configs)
                 .extracting(Config::name)
-                .containsExactlyElementsOf(BrokerProperties.all().keySet());
+                .containsExactlyElementsOf(BrokerSettings.described().keySet());
         assertThat(configs)
                 .filteredOn(config -> config.name().equals("num.partitions"))
                 .singleElement()

@@ -166,7 +166,7 @@ class ProduceHandlerTest {
         Metrics metrics = new Metrics();
         HandlerTable table = new HandlerTable(List.of(handler(broker)), cluster.loop, metrics);
         Dispatcher dispatcher = new Dispatcher(table, RequestLimits.of(1 << 20), null, cluster.loop, metrics);
-        return new TestConnection(cluster.loop, dispatcher.client());
+        return new TestConnection(cluster.loop, dispatcher.client("PLAINTEXT"));
     }
 
     @Test

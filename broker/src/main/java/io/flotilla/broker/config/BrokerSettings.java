@@ -1,0 +1,62 @@
+package io.flotilla.broker.config;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks up every broker setting that a user may write: Flotilla's own {@link BrokerProperties} first, then the settings of Kafka that
+ * Flotilla accepts without effect or refuses as unsafe. Thread-safe.
+ */
+@NullMarked
+public final class BrokerSettings {
+    private BrokerSettings() {}
+
+    /** Returns the setting of this name, or null if neither Flotilla nor Kafka has it. */
+    public static @Nullable Property<?> find(String name) {
+        Property<?> own = BrokerProperties.all().get(name);
+        if (own != null) {
+            return own;
+        }
+        KafkaSettings.Row row = KafkaSettings.find(name);
+        return row == null ? null : row.toProperty(name);
+    }
+
+    /** Returns the settings that DescribeConfigs lists, by name. */
+    public static SortedMap<String, Property<?>> described() {
+        return Described.BY_NAME;
+    }
+
+    /** Whether AlterConfigs accepts the setting: Flotilla or Kafka can change it while brokers run. */
+    public static boolean isAlterable(Property<?> property) {
+        if (property.dynamic()) {
+            return true;
+        }
+        KafkaSettings.Row row = KafkaSettings.find(property.name());
+        return row != null && row.dynamic();
+    }
+
+    /** Returns the known name that is nearest to a misspelled one, or null if none is near. */
+    public static @Nullable String nearest(String name) {
+        SortedSet<String> names = new TreeSet<>(BrokerProperties.all().keySet());
+        KafkaSettings.rows().values().stream().filter(row -> !row.isPattern()).forEach(row -> names.add(row.name()));
+        return NearestName.of(name, names);
+    }
+
+    /** A holder, so that only a broker that is asked builds the table. */
+    private static final class Described {
+        static final SortedMap<String, Property<?>> BY_NAME = build();
+
+        private static SortedMap<String, Property<?>> build() {
+            SortedMap<String, Property<?>> byName = new TreeMap<>(BrokerProperties.all());
+            KafkaSettings.rows().values().stream()
+                    .filter(row -> !row.internal())
+                    .forEach(row -> byName.computeIfAbsent(row.name(), row::toProperty));
+            return Collections.unmodifiableSortedMap(byName);
+        }
+    }
+}

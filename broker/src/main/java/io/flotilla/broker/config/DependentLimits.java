@@ -1,0 +1,83 @@
+package io.flotilla.broker.config;
+
+import static io.flotilla.broker.config.BrokerProperties.MESSAGE_MAX_BYTES;
+import static io.flotilla.broker.config.BrokerProperties.QUEUED_MAX_REQUEST_BYTES;
+import static io.flotilla.broker.config.BrokerProperties.RAFT_ELECTION_MS;
+import static io.flotilla.broker.config.BrokerProperties.RAFT_HEARTBEAT_MS;
+import static io.flotilla.broker.config.BrokerProperties.SOCKET_REQUEST_MAX_BYTES;
+import static io.flotilla.broker.config.GroupProperties.MAX_SESSION_TIMEOUT_MS;
+import static io.flotilla.broker.config.GroupProperties.MIN_SESSION_TIMEOUT_MS;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps limits that depend on each other consistent: one that the user did not set adapts, and two that were set must agree. */
+@NullMarked
+final class DependentLimits {
+    /** What a request may need beyond its largest batch. */
+    private static final int REQUEST_OVERHEAD_BYTES = 1 << 20;
+
+    private final ConfigDraft draft;
+
+    private DependentLimits(ConfigDraft draft) {
+        this.draft = draft;
+    }
+
+    static void reconcile(ConfigDraft draft) {
+        DependentLimits limits = new DependentLimits(draft);
+        limits.fitBatchIntoRequest();
+        limits.order(SOCKET_REQUEST_MAX_BYTES, 1, QUEUED_MAX_REQUEST_BYTES);
+        limits.order(MIN_SESSION_TIMEOUT_MS, 1, MAX_SESSION_TIMEOUT_MS);
+        // With fewer than two heartbeats per timeout, one late packet starts an election.
+        limits.order(RAFT_HEARTBEAT_MS, 2, RAFT_ELECTION_MS);
+    }
+
+    /** A small request limit caps batches by itself, so the default of message.max.bytes need not follow it down. */
+    private void fitBatchIntoRequest() {
+        if (!draft.isSet(MESSAGE_MAX_BYTES)) {
+            return;
+        }
+        long needed = Math.min(Integer.MAX_VALUE, (long) draft.get(MESSAGE_MAX_BYTES) + REQUEST_OVERHEAD_BYTES);
+        if (!draft.isSet(SOCKET_REQUEST_MAX_BYTES)) {
+            long allowed = draft.isSet(QUEUED_MAX_REQUEST_BYTES) ? draft.get(QUEUED_MAX_REQUEST_BYTES) : Long.MAX_VALUE;
+            long wanted = Math.min(allowed, Math.max(needed, draft.get(SOCKET_REQUEST_MAX_BYTES)));
+            if (!adapt(SOCKET_REQUEST_MAX_BYTES, wanted) || draft.get(MESSAGE_MAX_BYTES) > allowed) {
+                conflict(MESSAGE_MAX_BYTES, 1, QUEUED_MAX_REQUEST_BYTES);
+            }
+        } else if (draft.get(MESSAGE_MAX_BYTES) > draft.get(SOCKET_REQUEST_MAX_BYTES)) {
+            conflict(MESSAGE_MAX_BYTES, 1, SOCKET_REQUEST_MAX_BYTES);
+        }
+    }
+
+    /** Makes {@code lower * factor <= upper} hold. */
+    private void order(Property<? extends Number> lower, int factor, Property<? extends Number> upper) {
+        long low = draft.get(lower).longValue();
+        long high = draft.get(upper).longValue();
+        if (low * factor > high && !adapt(upper, low * factor) && !adapt(lower, high / factor)) {
+            conflict(lower, factor, upper);
+        }
+    }
+
+    /** Returns false if the user set the property, or it does not allow the value. */
+    private boolean adapt(Property<?> property, long value) {
+        if (draft.isSet(property)) {
+            return false;
+        }
+        try {
+            draft.derive(property, value);
+            return true;
+        } catch (IllegalArgumentException outOfRange) {
+            return false;
+        }
+    }
+
+    private void conflict(Property<? extends Number> lower, int factor, Property<? extends Number> upper) {
+        draft.problem(
+                lower,
+                "%d is more than %s%s, %d"
+                        .formatted(
+                                draft.get(lower).longValue(),
+                                factor == 2 ? "half of " : "",
+                                upper.name(),
+                                draft.get(upper).longValue() / factor));
+    }
+}

@@ -1,0 +1,116 @@
+package io.flotilla.broker.config;
+
+import io.flotilla.wire.frame.HostPort;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** The properties that say where a broker listens. {@link ListenerResolver} combines them. */
+@NullMarked
+public final class ListenerProperties {
+    private static final Pattern NAME = Pattern.compile("[\\w-]+");
+    private static final String ENDPOINTS = "NAME://host:port,...";
+
+    public static final Property<List<Endpoint>> LISTENERS = Property.parsed(
+                    "listeners", ValueType.LIST, ENDPOINTS, ListenerProperties::endpoints)
+            .byDefault("PLAINTEXT://127.0.0.1:9092")
+            .doc("Where this broker accepts connections. Loopback by default, because there is no authentication yet;"
+                    + " an empty host means all interfaces.");
+
+    public static final Property<List<Endpoint>> ADVERTISED_LISTENERS = Property.parsed(
+                    "advertised.listeners", ValueType.LIST, ENDPOINTS, ListenerProperties::endpoints)
+            .emptyIsUnset()
+            .doc(
+                    "The address that clients of each listener connect to. A listener that is not named here advertises its"
+                            + " address in `listeners`. An empty host means this machine's host name.");
+
+    public static final Property<SortedMap<String, SecurityProtocol>> PROTOCOL_MAP = Property.parsed(
+                    "listener.security.protocol.map",
+                    ValueType.STRING,
+                    "NAME:PROTOCOL,...",
+                    ListenerProperties::protocols)
+            .byDefault("PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL")
+            .emptyIsUnset()
+            .doc(
+                    "The security protocol of each listener name. A listener that uses any protocol but PLAINTEXT is refused.");
+
+    public static final Property<String> INTER_BROKER_LISTENER = Property.parsed(
+                    "inter.broker.listener.name", ValueType.STRING, "a listener name", ListenerProperties::name)
+            .emptyIsUnset()
+            .doc(
+                    "The listener at which other brokers reach this one, unless `controller.quorum.voters` gives its address."
+                            + " Unset: the listener named PLAINTEXT, or else the first that is not a controller listener.");
+
+    public static final Property<List<String>> CONTROLLER_LISTENERS = Property.parsed(
+                    "controller.listener.names", ValueType.LIST, "listener names", text -> Parsers.items(text).stream()
+                            .map(ListenerProperties::name)
+                            .toList())
+            .emptyIsUnset()
+            .doc("Listeners that accept only other brokers. `controller.quorum.voters` usually names their addresses.");
+
+    public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = Property.parsed(
+                    "controller.quorum.bootstrap.servers",
+                    ValueType.LIST,
+                    "host:port,...",
+                    text -> Parsers.items(text).stream().map(HostPort::parse).toList())
+            .emptyIsUnset()
+            .doc(
+                    "Without `controller.quorum.voters` it may name only this broker, which then forms a cluster of its own."
+                            + " With `controller.quorum.voters` it is not used.");
+
+    private ListenerProperties() {}
+
+    private static List<Endpoint> endpoints(String text) {
+        List<Endpoint> endpoints = new ArrayList<>();
+        for (String item : Parsers.items(text)) {
+            String[] parts = item.split("://", 2);
+            if (parts.length < 2) {
+                throw new IllegalArgumentException(
+                        "'" + item + "' must be NAME://host:port, such as PLAINTEXT://localhost:9092");
+            }
+            String name = name(parts[0]);
+            if (endpoints.stream().anyMatch(other -> other.listener().equals(name))) {
+                throw new IllegalArgumentException(name + " appears twice; each listener needs its own name");
+            }
+            endpoints.add(new Endpoint(name, HostPort.parse(parts[1])));
+        }
+        return List.copyOf(endpoints);
+    }
+
+    private static SortedMap<String, SecurityProtocol> protocols(String text) {
+        SortedMap<String, SecurityProtocol> protocols = new TreeMap<>();
+        for (String item : Parsers.items(text)) {
+            String[] parts = item.split(":", 2);
+            if (parts.length < 2) {
+                throw new IllegalArgumentException("'" + item + "' must be NAME:PROTOCOL, such as INTERNAL:PLAINTEXT");
+            }
+            if (protocols.put(name(parts[0].trim()), protocol(parts[1].trim())) != null) {
+                throw new IllegalArgumentException(parts[0].trim() + " appears twice");
+            }
+        }
+        return Collections.unmodifiableSortedMap(protocols);
+    }
+
+    private static SecurityProtocol protocol(String text) {
+        return Arrays.stream(SecurityProtocol.values())
+                .filter(protocol -> protocol.name().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("'" + text + "' is not a security protocol; must be one of "
+                                + Arrays.toString(SecurityProtocol.values())));
+    }
+
+    /** Kafka compares listener names without regard to case. */
+    private static String name(String text) {
+        if (!NAME.matcher(text).matches()) {
+            throw new IllegalArgumentException("'" + text + "' is not a listener name; use letters, digits, _ and -");
+        }
+        return text.toUpperCase(Locale.ROOT);
+    }
+}

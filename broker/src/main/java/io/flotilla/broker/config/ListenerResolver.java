@@ -1,0 +1,214 @@
+package io.flotilla.broker.config;
+
+import static io.flotilla.broker.config.BrokerProperties.NODE_ID;
+import static io.flotilla.broker.config.BrokerProperties.VOTERS;
+import static io.flotilla.broker.config.ListenerProperties.ADVERTISED_LISTENERS;
+import static io.flotilla.broker.config.ListenerProperties.BOOTSTRAP_SERVERS;
+import static io.flotilla.broker.config.ListenerProperties.CONTROLLER_LISTENERS;
+import static io.flotilla.broker.config.ListenerProperties.INTER_BROKER_LISTENER;
+import static io.flotilla.broker.config.ListenerProperties.LISTENERS;
+import static io.flotilla.broker.config.ListenerProperties.PROTOCOL_MAP;
+
+import io.flotilla.wire.frame.HostPort;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Combines the listener properties into {@link Listeners}, and reports where they contradict each other. Used once. */
+@NullMarked
+final class ListenerResolver {
+    private static final String DEFAULT_NAME = "PLAINTEXT";
+    private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
+
+    private final ConfigDraft draft;
+    private final List<Endpoint> bound;
+    private final List<Endpoint> advertised;
+    private final List<String> controllerNames;
+    /** This broker's address in controller.quorum.voters; null if it is not named there. */
+    private final @Nullable HostPort voterAddress;
+
+    private ListenerResolver(ConfigDraft draft) {
+        this.draft = draft;
+        this.bound = draft.get(LISTENERS);
+        this.advertised = draft.isSet(ADVERTISED_LISTENERS) ? draft.get(ADVERTISED_LISTENERS) : List.of();
+        this.controllerNames = draft.isSet(CONTROLLER_LISTENERS) ? draft.get(CONTROLLER_LISTENERS) : List.of();
+        this.voterAddress = draft.isSet(VOTERS) ? draft.get(VOTERS).get(draft.get(NODE_ID)) : null;
+    }
+
+    /** Returns the listeners; if it returns none, it has added a problem to the draft. */
+    static Optional<Listeners> resolve(ConfigDraft draft) {
+        ListenerResolver resolver = new ListenerResolver(draft);
+        return resolver.interBrokerName().map(resolver::resolve);
+    }
+
+    private Listeners resolve(String interBroker) {
+        checkNames();
+        checkPorts();
+        List<ListenerConfig> all =
+                bound.stream().map(endpoint -> listener(endpoint, interBroker)).toList();
+        Listeners listeners = new Listeners(
+                all,
+                all.stream()
+                        .filter(listener -> listener.name().equals(interBroker))
+                        .findFirst()
+                        .orElseThrow());
+        checkVoters(listeners);
+        return listeners;
+    }
+
+    private Optional<String> interBrokerName() {
+        List<String> names = bound.stream()
+                .map(Endpoint::listener)
+                .filter(name -> !controllerNames.contains(name))
+                .toList();
+        if (names.isEmpty()) {
+            draft.problem(LISTENERS, "has only controller listeners; every broker needs one for clients too");
+            return Optional.empty();
+        }
+        if (!draft.isSet(INTER_BROKER_LISTENER)) {
+            return Optional.of(names.contains(DEFAULT_NAME) ? DEFAULT_NAME : names.get(0));
+        }
+        String name = draft.get(INTER_BROKER_LISTENER);
+        if (!names.contains(name)) {
+            draft.problem(
+                    INTER_BROKER_LISTENER,
+                    name + (controllerNames.contains(name) ? " is a controller listener" : " is not in listeners")
+                            + "; must be " + String.join(" or ", names));
+            return Optional.empty();
+        }
+        return Optional.of(name);
+    }
+
+    private ListenerConfig listener(Endpoint endpoint, String interBroker) {
+        String name = endpoint.listener();
+        HostPort bind = endpoint.address();
+        boolean controller = controllerNames.contains(name);
+        HostPort address = controller ? find(advertised, name).orElse(bind) : advertisedToClients(endpoint);
+        boolean servesBrokers = controller
+                || name.equals(interBroker)
+                || (voterAddress != null && reaches(voterAddress, bind, address));
+        return new ListenerConfig(name, protocol(name), bind, address, !controller, servesBrokers);
+    }
+
+    private HostPort advertisedToClients(Endpoint endpoint) {
+        Optional<HostPort> given = find(advertised, endpoint.listener());
+        HostPort address = given.orElse(endpoint.address());
+        Property<?> source = given.isPresent() ? ADVERTISED_LISTENERS : LISTENERS;
+        // Kafka starts with a listener on 0.0.0.0 that advertised.listeners leaves out.
+        boolean leftOut = given.isEmpty() && !advertised.isEmpty();
+        if (address.host().isEmpty() || (leftOut && address.wildcard())) {
+            Optional<String> host = hostName();
+            if (host.isPresent()) {
+                return new HostPort(host.get(), address.port());
+            }
+            draft.problem(
+                    source,
+                    "an empty host stands for this machine's host name, which does not resolve; set advertised.listeners"
+                            + " to an address that clients reach");
+        } else if (address.wildcard()) {
+            draft.problem(
+                    source,
+                    "clients cannot connect to " + address
+                            + "; set advertised.listeners to an address that they reach");
+        }
+        return address;
+    }
+
+    private SecurityProtocol protocol(String name) {
+        SecurityProtocol protocol = draft.get(PROTOCOL_MAP)
+                .getOrDefault(name, PROTOCOL_MAP.defaultValue().get(name));
+        if (protocol == null && !controllerNames.contains(name)) {
+            draft.problem(
+                    LISTENERS,
+                    "listener " + name + " has no security protocol; add " + name + ":PLAINTEXT to " + PROTOCOL_MAP);
+        } else if (protocol != null && protocol != SecurityProtocol.PLAINTEXT) {
+            draft.problem(
+                    LISTENERS,
+                    "listener " + name + " uses " + protocol
+                            + ", but TLS and SASL are not supported yet; only PLAINTEXT listeners work");
+        }
+        return protocol == null ? SecurityProtocol.PLAINTEXT : protocol;
+    }
+
+    private void checkNames() {
+        for (Endpoint endpoint : advertised) {
+            if (find(bound, endpoint.listener()).isEmpty() && !controllerNames.contains(endpoint.listener())) {
+                draft.problem(ADVERTISED_LISTENERS, endpoint.listener() + " is not in listeners, " + bound);
+            }
+        }
+        // A broker that does not vote binds no controller listener, but Kafka would connect with that listener's
+        // protocol.
+        controllerNames.stream().filter(name -> find(bound, name).isEmpty()).forEach(this::protocol);
+    }
+
+    private void checkPorts() {
+        for (int i = 0; i < bound.size(); i++) {
+            for (Endpoint earlier : bound.subList(0, i)) {
+                HostPort one = earlier.address();
+                HostPort other = bound.get(i).address();
+                if (one.port() != 0 && (reaches(one, other, other) || reaches(other, one, one))) {
+                    draft.problem(LISTENERS, earlier + " and " + bound.get(i) + " share a port; each needs its own");
+                }
+            }
+        }
+    }
+
+    private void checkVoters(Listeners listeners) {
+        HostPort own = voterAddress;
+        if (own != null && listeners.all().stream().noneMatch(listener -> mayBe(own, listener))) {
+            draft.problem(VOTERS, "gives this broker the address " + own + ", but it listens at " + bound);
+        }
+        if (!draft.isSet(VOTERS) && draft.isSet(BOOTSTRAP_SERVERS)) {
+            List<HostPort> servers = draft.get(BOOTSTRAP_SERVERS);
+            if (servers.size() > 1 || listeners.all().stream().noneMatch(listener -> isOwn(servers.get(0), listener))) {
+                draft.problem(
+                        BOOTSTRAP_SERVERS,
+                        "names other nodes, and Flotilla needs their ids to form one cluster with them; set"
+                                + " controller.quorum.voters=ID@host:port,... on every broker");
+            }
+        }
+    }
+
+    /** Kafka does not compare a controller listener's host with the voters, so its files often spell it in two ways. */
+    private static boolean mayBe(HostPort address, ListenerConfig listener) {
+        return reaches(address, listener.bind(), listener.advertised())
+                || (!listener.servesClients()
+                        && address.port() == listener.bind().port());
+    }
+
+    /** Stricter than {@link #mayBe}: the other nodes of a cluster use the same port as this one. */
+    private static boolean isOwn(HostPort address, ListenerConfig listener) {
+        if (address.equals(listener.advertised()) || address.equals(listener.bind())) {
+            return true;
+        }
+        return address.port() == listener.bind().port()
+                && (LOOPBACK.contains(address.host())
+                        || hostName().stream()
+                                .flatMap(name -> Stream.of(name, name.split("\\.", 2)[0]))
+                                .anyMatch(address.host()::equalsIgnoreCase));
+    }
+
+    /** Whether a connection to the address may arrive at a listener. */
+    private static boolean reaches(HostPort address, HostPort bind, HostPort advertised) {
+        return address.equals(advertised) || address.equals(bind) || (bind.wildcard() && address.port() == bind.port());
+    }
+
+    private static Optional<HostPort> find(List<Endpoint> endpoints, String name) {
+        return endpoints.stream()
+                .filter(endpoint -> endpoint.listener().equals(name))
+                .map(Endpoint::address)
+                .findFirst();
+    }
+
+    private static Optional<String> hostName() {
+        try {
+            return Optional.of(InetAddress.getLocalHost().getCanonicalHostName());
+        } catch (UnknownHostException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.flotilla.broker.controller;
+
+import io.flotilla.broker.config.IgnoredSettings;
+import io.flotilla.broker.config.Property;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The values that one request sets or changes on one topic or broker, after {@link ConfigRules} has accepted them. */
+@NullMarked
+final class NewSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(NewSettings.class);
+
+    /** A broker of format version 1 fails to open a replica whose configuration has a smaller value. */
+    private static final Map<String, Long> FORMAT_1_MINIMUMS = Map.of(
+            "retention.bytes", -1L,
+            "log.retention.bytes", -1L,
+            "index.interval.bytes", 256L,
+            "log.index.interval.bytes", 256L);
+
+    private final ConfigResource resource;
+    private final SortedMap<String, String> values = new TreeMap<>();
+
+    NewSettings(ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+        this.resource = resource;
+        values.putAll(after);
+        values.entrySet().removeAll(before.entrySet());
+    }
+
+    /** Throws {@link Refusal} if a broker that the cluster may still run could not read a value. */
+    void requireReadable(FeatureLevels features) {
+        if (features.formatVersion() >= 2) {
+            return;
+        }
+        values.forEach((name, value) -> {
+            Long minimum = FORMAT_1_MINIMUMS.get(name);
+            if (minimum != null && Long.parseLong(value.trim()) < minimum) {
+                throw new Refusal(
+                        ErrorCode.INVALID_CONFIG,
+                        "%s must be %d or more while the cluster is at format version 1; %d has the same effect"
+                                .formatted(name, minimum, minimum));
+            }
+        });
+    }
+
+    /** Logs one warning that names the values without effect, if there are any. */
+    void warnOfIgnored() {
+        boolean topic = resource.type() == ConfigResource.TOPIC;
+        IgnoredSettings ignored = new IgnoredSettings();
+        for (String name : values.keySet()) {
+            Property<?> property =
+                    topic ? ConfigRules.topicProperty(name).property() : ConfigRules.brokerProperty(name);
+            if (topic || property.dynamic()) {
+                ignored.addIfWithoutEffect(property);
+            } else {
+                ignored.add(name, "only the properties file sets it, at start");
+            }
+        }
+        String subject = topic
+                ? "Topic " + resource.name()
+                : resource.isAllBrokers() ? "All brokers" : "Broker " + resource.brokerId();
+        ignored.warning().ifPresent(warning -> LOG.warn("{}: {}", subject, warning));
+    }
+}
