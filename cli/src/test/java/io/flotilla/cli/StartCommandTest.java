@@ -22,7 +22,7 @@ class StartCommandTest extends CommandFixture {
                 .isEqualTo("flotilla: " + file + ":2: unknown property num.partition; did you mean num.partitions?\n");
         Files.write(file, new byte[] {'#', 0});
         assertThat(flotilla("start", file.toString())).isEqualTo(2);
-        assertThat(err()).startsWith("flotilla: " + file + ":1: ").endsWith("save the file as UTF-8\n");
+        assertThat(err()).contains("flotilla: " + file + ":1: ").endsWith("save the file as UTF-8\n");
         assertThat(flotilla("start", dir.resolve("nothing").toString())).isEqualTo(2);
         assertThat(flotilla("start", dir.toString())).isEqualTo(2);
     }

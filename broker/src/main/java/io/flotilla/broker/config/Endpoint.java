@@ -4,7 +4,7 @@ import io.flotilla.wire.frame.HostPort;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One item of {@code listeners} or {@code advertised.listeners}.
+ * A listener with one of its addresses: where it binds, or what it advertises.
  *
  * @param listener the listener's name, in capitals
  */
