@@ -1,10 +1,12 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.component.Components;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.http.MetricsServer;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -14,15 +16,12 @@ import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.broker.replica.HandOver;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
-import io.flotilla.broker.request.ControllerForwarder;
-import io.flotilla.broker.request.Dispatcher;
-import io.flotilla.broker.request.HandlerTable;
-import io.flotilla.broker.request.RequestLimits;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
-import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +36,15 @@ import org.slf4j.LoggerFactory;
 public final class Broker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
-    private static final long LOOK_MS = 20;
     private static final long WATCH_MS = 1_000;
 
     private final BrokerConfig config;
     private final Environment environment;
     private final BrokerParts parts;
     private final EventLoop loop;
+    private final ListenerComponent listener;
+    private final Components components;
+    private final PeriodicTask watch;
     private final Registration registration;
     private final Readiness readiness;
     private final Runnable closeEnvironment;
@@ -51,21 +52,41 @@ public final class Broker {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final AtomicBoolean environmentCloses = new AtomicBoolean();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private BoundListeners listener;
-    private MetricsServer metricsServer;
-    private MetadataImage previous = MetadataImage.EMPTY;
     private boolean settling;
     private boolean stopping;
     private boolean closing;
 
-    private Broker(BrokerConfig config, Environment environment, BrokerParts parts, Runnable closeEnvironment) {
+    private Broker(
+            BrokerConfig config, Environment environment, BrokerParts parts, boolean http, Runnable closeEnvironment) {
         this.config = config;
         this.environment = environment;
         this.parts = parts;
         this.loop = parts.metadataLoop();
+        this.listener = new ListenerComponent(parts);
+        this.components = new Components(components(http), loop);
+        this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
         this.registration = new Registration(config, parts, why -> giveUp("It is refused by the cluster: " + why));
-        this.readiness = new Readiness(config, parts, environment.clock());
+        this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
+        parts.install(components);
+    }
+
+    /** Every feature of a broker, in the order of starting. */
+    private List<Component> components(boolean http) {
+        List<Component> all = new ArrayList<>();
+        all.add(new LogDirComponent(parts));
+        all.add(new ReplicaComponent(parts));
+        all.add(new ControllerComponent(parts));
+        all.add(new DescribeComponent(parts));
+        all.add(new RecordsComponent(parts));
+        all.add(new GroupComponent(parts));
+        all.add(new BalanceComponent(parts));
+        all.add(new MaintenanceComponent(parts));
+        if (http) {
+            all.add(new HttpComponent(parts));
+        }
+        all.add(listener);
+        return all;
     }
 
     /**
@@ -81,28 +102,16 @@ public final class Broker {
     public static Broker start(BrokerConfig config, FileSystem files) throws StartException {
         Metrics metrics = new Metrics();
         RealEnvironment real = RealEnvironment.open(config, files, metrics);
-        HostPort metricsAddress = config.get(BrokerProperties.METRICS_LISTENER);
-        return start(config, real.environment(), metrics, metricsAddress, Rules.ALL, real::close);
+        return start(config, real.environment(), metrics, Rules.ALL, true, real::close);
     }
 
-    /**
-     * Starts a broker on the given ports of the world. Its metrics are not served: that takes a socket of this machine.
-     *
-     * @param rules {@link Rules#ALL}, except in tests of the checkers
-     * @param closeEnvironment called last when the broker stops, and when it cannot start
-     */
-    public static Broker start(
-            BrokerConfig config, Environment environment, Metrics metrics, Rules rules, Runnable closeEnvironment)
-            throws StartException {
-        return start(config, environment, metrics, null, rules, closeEnvironment);
-    }
-
-    private static Broker start(
+    /** @param closeEnvironment called last when the broker stops, and when it cannot start */
+    static Broker start(
             BrokerConfig config,
             Environment environment,
             Metrics metrics,
-            HostPort metricsAddress,
             Rules rules,
+            boolean http,
             Runnable closeEnvironment)
             throws StartException {
         config.warning().ifPresent(LOG::warn);
@@ -110,14 +119,14 @@ public final class Broker {
         Broker broker = null;
         try {
             parts = BrokerParts.open(config, environment, metrics, rules);
-            broker = new Broker(config, environment, parts, closeEnvironment);
-            broker.listen(metrics, metricsAddress);
+            broker = new Broker(config, environment, parts, http, closeEnvironment);
+            broker.components.start();
             broker.join();
             return broker;
         } catch (IOException | RuntimeException e) {
             LOG.debug("Start failed", e);
             if (broker != null) {
-                broker.closeListeners();
+                broker.components.stop().join();
             }
             if (parts != null) {
                 parts.close().join();
@@ -127,23 +136,9 @@ public final class Broker {
         }
     }
 
-    private void listen(Metrics metrics, HostPort metricsAddress) throws IOException {
-        HandlerTable table = parts.handlers();
-        ControllerForwarder forwarder =
-                new ControllerForwarder(config.nodeId(), parts.leaders(), parts.peers(), environment.clock());
-        RequestLimits limits = RequestLimits.of(config.get(BrokerProperties.QUEUED_MAX_REQUEST_BYTES));
-        Dispatcher dispatcher = new Dispatcher(table, limits, forwarder, environment.clock(), metrics);
-        if (metricsAddress != null) {
-            metricsServer = new MetricsServer(
-                    new InetSocketAddress(metricsAddress.host(), metricsAddress.port()), metrics, readiness.health());
-        }
-        listener = BoundListeners.bind(config, environment.network(), dispatcher, parts.peerLinks());
-    }
-
     private void join() {
-        parts.start();
         parts.peers().setPeers(addresses(MetadataImage.EMPTY));
-        loop.schedule(this::watch, WATCH_MS);
+        watch.start();
         loop.execute(() -> parts.openMetadata()
                 .whenCompleteAsync(
                         (replica, failure) -> {
@@ -171,10 +166,6 @@ public final class Broker {
     }
 
     private void watch() {
-        if (stopping) {
-            return;
-        }
-        loop.schedule(this::watch, WATCH_MS);
         LogDirectories directories = parts.directories();
         Replica metadata = parts.metadataReplica();
         if (directories.working().findAny().isEmpty()) {
@@ -222,16 +213,12 @@ public final class Broker {
                     // replica is.
                     apply(image);
                     apply(parts.metadata().image());
-                    parts.moves().resume(parts.metadataReplica().directory());
+                    components.metadataLoaded();
                 }
             });
         }
         if (readiness.isCurrent()) {
-            parts.configure(image);
-            parts.replicas().apply(image);
-            parts.leaders().forgetDeleted(previous, image);
-            previous = image;
-            readiness.look();
+            components.metadataChanged(image);
         }
     }
 
@@ -281,6 +268,7 @@ public final class Broker {
         if (stopBegun.compareAndSet(false, true)) {
             loop.execute(() -> {
                 stopping = true;
+                watch.stop();
                 readiness.stop();
                 LOG.info("Broker {} stops", config.nodeId());
                 handOver(deadline()).thenComposeAsync(nothing -> close(), loop).whenComplete((nothing, failure) -> {
@@ -322,26 +310,6 @@ public final class Broker {
 
     private CompletableFuture<Void> close() {
         closing = true;
-        closeListeners();
-        CompletableFuture<Void> closed = parts.replicas().close();
-        leaveWhatFindsNoRoom(closed);
-        return closed.thenCompose(nothing -> parts.moves().close());
-    }
-
-    /** A full disk does not keep a broker from stopping. */
-    private void leaveWhatFindsNoRoom(CompletableFuture<Void> closed) {
-        if (!closed.isDone()) {
-            parts.replicas().directories().leaveWhatFindsNoRoom();
-            loop.schedule(() -> leaveWhatFindsNoRoom(closed), LOOK_MS);
-        }
-    }
-
-    private void closeListeners() {
-        if (listener != null) {
-            listener.close();
-        }
-        if (metricsServer != null) {
-            metricsServer.close();
-        }
+        return components.stop();
     }
 }

@@ -5,7 +5,6 @@ import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metrics.Gauge;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.log.dir.LogDirectory;
 import java.util.function.Predicate;
 
 /** What a broker's state looks like from outside: counted when somebody asks, from what any thread may read. */
@@ -13,25 +12,36 @@ final class BrokerGauges {
     private BrokerGauges() {}
 
     static void follow(Metrics metrics, Replicas replicas, MetadataFollower metadata) {
-        metrics.replicas.follow(() -> replicas.all().size());
-        count(metrics.replicasLeading, replicas, Replica::isLeading);
-        count(metrics.replicasLeaderless, replicas, replica -> replica.leaderId() < 0);
-        metrics.replicasOpening.follow(() -> replicas.opening().waiting());
-        metrics.recoveredBytes.follow(() -> replicas.opening().scannedBytes());
-        metrics.replicasStopped.follow(() -> replicas.damaged().size()
-                + replicas.all().stream().filter(Replica::isFailed).count());
-        count(metrics.membersChanging, replicas, replica -> replica.membership().isPending());
-        metrics.membersLag.follow(() -> replicas.all().stream()
-                .mapToLong(replica -> replica.membership().lag())
-                .sum());
-        metrics.logDirectoriesFailed.follow(() -> replicas.directories().failed());
-        metrics.logDirectoriesShortOfSpace.follow(() -> replicas.directories()
-                .working()
-                .filter(LogDirectory::isShortOfSpace)
-                .count());
-        metrics.logDirectoriesHanging.follow(() ->
-                replicas.directories().working().filter(LogDirectory::isHanging).count());
-        metrics.metadataOffset.follow(() -> metadata.image().offset());
+        metrics.gauge("flotilla_replicas", "Replicas open on this broker")
+                .follow(() -> replicas.all().size());
+        count(
+                metrics.gauge("flotilla_replicas_leading", "Replicas that lead their partition"),
+                replicas,
+                Replica::isLeading);
+        count(
+                metrics.gauge("flotilla_replicas_leaderless", "Replicas that know no leader of their partition"),
+                replicas,
+                replica -> replica.leaderId() < 0);
+        metrics.gauge("flotilla_replicas_opening", "Replicas that are being opened, or wait for it")
+                .follow(() -> replicas.opening().waiting());
+        metrics.gauge("flotilla_recovery_scanned_bytes", "Bytes of logs read and checked when replicas were opened")
+                .follow(() -> replicas.opening().scannedBytes());
+        metrics.gauge("flotilla_replicas_stopped", "Replicas that have stopped because of damage or a failed disk")
+                .follow(() -> replicas.damaged().size()
+                        + replicas.all().stream().filter(Replica::isFailed).count());
+        count(
+                metrics.gauge(
+                        "flotilla_members_changing", "Partitions led here whose members are not the wanted ones yet"),
+                replicas,
+                replica -> replica.membership().isPending());
+        metrics.gauge("flotilla_members_lag", "Entries that new replicas of partitions led here have still to copy")
+                .follow(() -> replicas.all().stream()
+                        .mapToLong(replica -> replica.membership().lag())
+                        .sum());
+        metrics.gauge(
+                        "flotilla_metadata_offset",
+                        "Offset of the last record of cluster metadata this broker has applied")
+                .follow(() -> metadata.image().offset());
     }
 
     private static void count(Gauge gauge, Replicas replicas, Predicate<Replica> what) {

@@ -1,41 +1,27 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.api.internal.TransferLeaderHandler;
-import io.flotilla.broker.balance.DiskRelief;
-import io.flotilla.broker.balance.LeaderBalancer;
-import io.flotilla.broker.balance.RoomQuery;
-import io.flotilla.broker.balance.RoomyTransfer;
+import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BalanceProperties;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.CleanerProperties;
 import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.LogProperties;
 import io.flotilla.broker.config.StorageProperties;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.TopicConfigs;
-import io.flotilla.broker.controller.ClusterController;
-import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.controller.client.TopicCreator;
-import io.flotilla.broker.coordinator.MachineHost;
-import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.group.GroupCoordinators;
-import io.flotilla.broker.group.GroupSettings;
 import io.flotilla.broker.lifecycle.ClusterAssignments;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.ReplicaOpener;
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.logdir.ReplicaMoves;
-import io.flotilla.broker.maintenance.Cleaner;
-import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metrics.Health;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.PeerIdentity;
@@ -46,10 +32,11 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
-import io.flotilla.log.model.LogId;
+import io.flotilla.broker.request.UpToDateHandler;
+import io.flotilla.wire.message.ApiMessage;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -59,7 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a broker is made of, and how the parts know each other. Made once, in one go; the order is the dependencies'. */
+/** The core that every {@link Component} builds on: storage, replicas, links to other brokers, and cluster metadata. */
 final class BrokerParts {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerParts.class);
 
@@ -68,6 +55,8 @@ final class BrokerParts {
 
     private final BrokerConfig config;
     private final Environment environment;
+    private final Metrics metrics;
+    private final Health health = new Health();
     private final long incarnation;
     private final LogDirectories directories;
     private final EventLoop loop;
@@ -75,23 +64,18 @@ final class BrokerParts {
     private final Leaders leaders = new Leaders();
     private final Shards shards;
     private final MetadataFollower metadata;
-    private final MachineHost<ClusterController> controllerHost;
     private final ControllerClient controller;
-    private final GroupCoordinators groups;
     private final PeerCopies copies;
     private final ClusterAssignments assignments;
-    private final Scrubber scrubber;
-    private final Cleaner cleaner;
     private final Replicas replicas;
-    private final ReplicaMoves moves;
-    private final DiskRelief diskRelief;
     private final TopicCreator topicCreator;
     private final ClusterView view;
     private final TopicConfigs topicConfigs = new TopicConfigs();
-    private final TransferLeaderHandler leaderTransfer;
-    private final LeaderBalancer leaderBalancer;
     private final MetadataBirth metadataBirth;
-    private final HandlerTable handlers;
+
+    // Set once by install, before anything starts.
+    private Component components;
+    private HandlerTable handlers;
 
     private volatile String clusterId;
 
@@ -115,6 +99,7 @@ final class BrokerParts {
             BrokerConfig config, Environment environment, Metrics metrics, Rules rules, LogDirectories directories) {
         this.config = config;
         this.environment = environment;
+        this.metrics = metrics;
         this.directories = directories;
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();
@@ -132,22 +117,8 @@ final class BrokerParts {
                 leaders);
         this.loop = shards.loopOf(PartitionId.METADATA);
         this.metadata = new MetadataFollower(loop);
-        this.controllerHost = new MachineHost<>(
-                "the cluster metadata",
-                (term, timers, maxBatchBytes) -> new ClusterController(
-                        term, config, shards, environment.random().newGenerator(), directories::logs),
-                environment.clock());
         this.controller = new ControllerClient(nodeId, config.voters().keySet(), leaders, peers, loop, this::handlers);
         this.topicCreator = new TopicCreator(controller);
-        InternalTopics internalTopics = new InternalTopics(metadata, topicCreator);
-        this.groups = new GroupCoordinators(
-                GroupSettings.of(config),
-                environment.clock(),
-                environment.random(),
-                metadata,
-                leaders,
-                shards,
-                () -> internalTopics.ensure(GroupCoordinators.TOPIC));
         this.copies = new PeerCopies(nodeId, peers, this::knownBrokers, metrics.damageFound, metrics.damageRepaired);
         this.assignments = new ClusterAssignments(
                 loop,
@@ -171,12 +142,7 @@ final class BrokerParts {
                         copies,
                         rules),
                 this::topicConfig,
-                this::listenersOf);
-        this.moves = new ReplicaMoves(
-                replicas, loop, environment.scheduler().blocking(), environment.clock(), () -> layers(metadata.image())
-                        .value(BalanceProperties.ALTER_LOG_DIRS_RATE));
-        RoomQuery room = new RoomQuery(peers, config.get(StorageProperties.MIN_FREE_BYTES));
-        this.diskRelief = new DiskRelief(nodeId, loop, replicas, metadata, room);
+                log -> components.replicaListeners(log));
         this.view = new ClusterView(
                 new BrokerInfo(
                         nodeId,
@@ -193,37 +159,12 @@ final class BrokerParts {
                 peers,
                 () -> clusterId == null ? peers.callersCluster() : clusterId,
                 this::metadataReplica);
-        this.leaderTransfer = new TransferLeaderHandler(nodeId, replicas, peers);
-        this.leaderBalancer = new LeaderBalancer(
-                loop,
-                view,
-                new RoomyTransfer(nodeId, replicas, metadata, room, leaderTransfer),
-                this::leadsMetadata,
-                config);
-        this.scrubber = new Scrubber(
-                loop,
-                environment.scheduler(),
-                environment.clock(),
-                replicas,
-                copies,
-                config.get(StorageProperties.SCRUB_INTERVAL_MS),
-                config.get(StorageProperties.SCRUB_BYTES_PER_SECOND),
-                metrics.scrubbedBytes,
-                metrics.replicaDifferences);
-        this.cleaner = new Cleaner(
-                loop,
-                environment.scheduler().blocking(),
-                environment.clock(),
-                replicas,
-                copies,
-                new Cleaner.Settings(
-                        config.get(CleanerProperties.THREADS),
-                        config.get(CleanerProperties.BACKOFF_MS),
-                        config.get(CleanerProperties.IO_BYTES_PER_SECOND),
-                        config.keyMapBytes()),
-                metrics);
-        this.handlers = new HandlerTable(new Handlers(this).all(), environment.clock(), metrics);
-        BrokerGauges.follow(metrics, replicas, metadata);
+    }
+
+    /** Connects the core to the components that were built on it. */
+    void install(Component installed) {
+        this.components = installed;
+        this.handlers = new HandlerTable(components.handlers(), environment.clock(), metrics);
     }
 
     /** Whether this broker alone had the metadata and has lost all of it: nobody else is to be asked, but whoever runs it. */
@@ -236,14 +177,9 @@ final class BrokerParts {
         return replicas.metadata();
     }
 
-    private boolean leadsMetadata() {
+    boolean leadsMetadata() {
         Replica replica = metadataReplica();
         return replica != null && replica.isLeading();
-    }
-
-    /** Takes over what an image says of this broker's own configuration. */
-    void configure(MetadataImage image) {
-        shards.limitCopying(layers(image).value(BalanceProperties.LEADER_THROTTLED_RATE));
     }
 
     private Set<Integer> knownBrokers() {
@@ -256,46 +192,14 @@ final class BrokerParts {
         return topicConfigs.of(topic.configs(), layers(image));
     }
 
-    private ConfigLayers layers(MetadataImage image) {
+    /** This broker's configuration: its file, under the dynamic settings of the image. */
+    ConfigLayers layers(MetadataImage image) {
         return new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
     }
 
-    private List<ReplicaListener> listenersOf(LogId log) {
-        PartitionId id = new PartitionId(log.topicId(), log.partition());
-        if (id.equals(PartitionId.METADATA)) {
-            return List.of(metadata, controllerHost);
-        }
-        return log.topic().equals(GroupCoordinators.TOPIC) ? List.of(groups.replicaOpened(id)) : List.of();
-    }
-
-    /** Begins to talk to other brokers. */
-    void start() {
-        peers.listen(shards);
-        shards.start();
-        groups.start();
-        if (config.get(BalanceProperties.AUTO_LEADER_REBALANCE)) {
-            leaderBalancer.start();
-        }
-        lookAfterDirectories();
-        scrubber.start();
-        if (config.get(CleanerProperties.ENABLE)) {
-            cleaner.start();
-        }
-        diskRelief.start();
-        loop.schedule(this::enforceRetention, config.get(LogProperties.LOG_RETENTION_CHECK_MS));
-    }
-
-    private void enforceRetention() {
-        replicas.enforceRetention();
-        loop.schedule(this::enforceRetention, config.get(LogProperties.LOG_RETENTION_CHECK_MS));
-    }
-
-    private void lookAfterDirectories() {
-        directories.markCommitted();
-        directories.watch();
-        long minFree = config.get(StorageProperties.MIN_FREE_BYTES);
-        environment.scheduler().blocking().execute(() -> directories.upkeep(minFree));
-        loop.schedule(this::lookAfterDirectories, 1000);
+    /** Makes a handler wait until this broker knows all metadata that was committed when the request arrived. */
+    <Q extends ApiMessage, R extends ApiMessage> Handler<Q, R> upToDate(Handler<Q, R> handler) {
+        return new UpToDateHandler<>(handler, assignments::refreshed);
     }
 
     /** Opens the replica of the metadata log. On {@link #metadataLoop}. */
@@ -344,6 +248,18 @@ final class BrokerParts {
         return environment;
     }
 
+    Metrics metrics() {
+        return metrics;
+    }
+
+    Health health() {
+        return health;
+    }
+
+    PeerCopies copies() {
+        return copies;
+    }
+
     long incarnation() {
         return incarnation;
     }
@@ -384,32 +300,16 @@ final class BrokerParts {
         return metadata;
     }
 
-    MachineHost<ClusterController> controllerHost() {
-        return controllerHost;
-    }
-
     ControllerClient controller() {
         return controller;
-    }
-
-    GroupCoordinators groups() {
-        return groups;
     }
 
     Replicas replicas() {
         return replicas;
     }
 
-    ReplicaMoves moves() {
-        return moves;
-    }
-
     MetadataBirth metadataBirth() {
         return metadataBirth;
-    }
-
-    TransferLeaderHandler leaderTransfer() {
-        return leaderTransfer;
     }
 
     TopicCreator topicCreator() {

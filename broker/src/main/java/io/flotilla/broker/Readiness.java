@@ -1,7 +1,9 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.OpeningProgress;
 import io.flotilla.broker.metrics.Health;
 import java.util.List;
@@ -25,21 +27,26 @@ final class Readiness {
     private final BrokerParts parts;
     private final Clock clock;
     private final long startNanos;
-    private final Health health = new Health();
+    private final Component components;
+    private final Health health;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile boolean registered;
     private volatile boolean current;
+    private volatile boolean opened;
+    private final PeriodicTask poll;
     private long progressNanos;
-    private boolean stopping;
 
-    Readiness(BrokerConfig config, BrokerParts parts, Clock clock) {
+    Readiness(BrokerConfig config, BrokerParts parts, Component components, Clock clock) {
         this.config = config;
         this.parts = parts;
+        this.components = components;
+        this.health = parts.health();
         this.clock = clock;
         this.startNanos = clock.nanoTime();
         this.progressNanos = startNanos;
+        this.poll = PeriodicTask.every(parts.metadataLoop(), LOOK_MS, this::look);
         health.require("metadata", this::lackOfMetadata);
-        health.require("replicas", () -> ready.isDone() ? null : "replicas are being opened");
+        health.require("replicas", () -> opened ? components.readinessProblem() : "replicas are being opened");
         health.require("voters", () -> current ? null : unreachedVoters());
     }
 
@@ -85,6 +92,7 @@ final class Readiness {
     /** The broker has metadata that is newer than its start, and what is in its log directories is held against that. */
     void current() {
         current = true;
+        poll.start(0);
     }
 
     boolean isCurrent() {
@@ -93,24 +101,21 @@ final class Readiness {
 
     /** The broker stops: if it is not ready, it never will be. */
     void stop() {
-        stopping = true;
+        poll.stop();
     }
 
-    /** Looks whether all replicas are opened, until they are. */
-    void look() {
-        if (ready.isDone() || stopping) {
-            return;
-        }
-        if (parts.replicas().allOpened()) {
+    /** Polls until all replicas are open and all components are ready. */
+    private void look() {
+        opened |= parts.replicas().allOpened();
+        String problem = opened ? components.readinessProblem() : "Replicas are being opened";
+        if (problem == null) {
+            poll.stop();
             report("Broker " + config.nodeId() + " is ready");
             ready.complete(null);
-            return;
-        }
-        if (clock.nanoTime() - progressNanos >= PROGRESS_NANOS) {
+        } else if (clock.nanoTime() - progressNanos >= PROGRESS_NANOS) {
             progressNanos = clock.nanoTime();
-            report("Replicas are being opened");
+            report(problem);
         }
-        parts.metadataLoop().schedule(this::look, LOOK_MS);
     }
 
     private void report(String what) {

@@ -1,5 +1,5 @@
 /**
- * A broker as a whole: {@link io.flotilla.broker.Broker} is its life from start to stop, {@code BrokerParts} what it is made of and how
- * the parts know each other. What they do lives in the sub-packages.
+ * A broker as a whole. {@link io.flotilla.broker.Broker} runs it from start to stop and lists its components; {@code BrokerParts}
+ * is the core that they share; each {@code *Component} assembles one feature from the subpackages.
  */
 package io.flotilla.broker;

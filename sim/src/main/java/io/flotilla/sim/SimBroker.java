@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.Broker;
+import io.flotilla.broker.BrokerTestHooks;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.metrics.Metrics;
@@ -126,13 +127,12 @@ final class SimBroker {
         shortagesBefore = disk.shortages() - (disk.isShort() ? 1 : 0);
         world.enter(started, null);
         try {
-            broker = Broker.start(
+            broker = BrokerTestHooks.start(
                     config,
                     started.environment(
                             network.port(started, host()), variant.disk().apply(disk.files())),
                     metrics,
-                    variant.rules(),
-                    () -> {});
+                    variant.rules());
             broker.closed().thenRun(() -> exited(started));
         } catch (SimCrash e) {
             // Crashed while it read its disk.

@@ -7,10 +7,12 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Everything a broker measures. Each metric is made here once, under a name that {@code docs/metrics.md} explains; the
- * rest of the broker is handed the whole and uses the handles. Thread-safe.
+ * The metrics of a broker; {@code docs/metrics.md} explains each name. The fields are those of the core; a component registers
+ * its own through {@link #counter} and {@link #gauge}. Thread-safe.
  *
  * <p>None has exemplars: the text format leaves them out, and to sample them each counter would wake a timer thread.
  */
@@ -21,6 +23,8 @@ public final class Metrics {
     };
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
+    private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+    private final Map<String, Gauge> gauges = new ConcurrentHashMap<>();
     private final PrometheusTextFormatWriter writer =
             PrometheusTextFormatWriter.builder().build();
 
@@ -67,28 +71,6 @@ public final class Metrics {
     public final Counter peerBytesReceived =
             counter("flotilla_peer_received_bytes", "Bytes of frames received from other brokers");
 
-    /** Replicas open on this broker. */
-    public final Gauge replicas = gauge("flotilla_replicas", "Replicas open on this broker");
-
-    /** Replicas that lead their partition. */
-    public final Gauge replicasLeading = gauge("flotilla_replicas_leading", "Replicas that lead their partition");
-
-    /** Replicas that know no leader of their partition. */
-    public final Gauge replicasLeaderless =
-            gauge("flotilla_replicas_leaderless", "Replicas that know no leader of their partition");
-
-    /** Replicas that are being opened, or wait for it. */
-    public final Gauge replicasOpening =
-            gauge("flotilla_replicas_opening", "Replicas that are being opened, or wait for it");
-
-    /** Bytes of logs read and checked when replicas were opened. */
-    public final Gauge recoveredBytes =
-            gauge("flotilla_recovery_scanned_bytes", "Bytes of logs read and checked when replicas were opened");
-
-    /** Replicas that have stopped because of damage or a failed disk. */
-    public final Gauge replicasStopped =
-            gauge("flotilla_replicas_stopped", "Replicas that have stopped because of damage or a failed disk");
-
     /** Places in stored records found damaged. */
     public final Counter damageFound = counter(
             "flotilla_log_damage_found", "Places in stored records found damaged, by reads, scrubs or at start");
@@ -129,32 +111,6 @@ public final class Metrics {
             "flotilla_cleaner_uncleanable_partitions",
             "Partitions whose compaction failed, and is not tried for a while");
 
-    /** Partitions led here whose members are not the wanted ones yet. */
-    public final Gauge membersChanging =
-            gauge("flotilla_members_changing", "Partitions led here whose members are not the wanted ones yet");
-
-    /** Entries that new replicas of partitions led here have still to copy. */
-    public final Gauge membersLag =
-            gauge("flotilla_members_lag", "Entries that new replicas of partitions led here have still to copy");
-
-    /** Log directories that take no more writes. */
-    public final Gauge logDirectoriesFailed =
-            gauge("flotilla_log_directories_failed", "Log directories that take no more writes");
-
-    /** Log directories where new records are refused for want of space. */
-    public final Gauge logDirectoriesShortOfSpace = gauge(
-            "flotilla_log_directories_short_of_space",
-            "Log directories where new records are refused for want of space");
-
-    /** Log directories where nothing that is to be written has come to an end for 10 s. */
-    public final Gauge logDirectoriesHanging = gauge(
-            "flotilla_log_directories_hanging",
-            "Log directories where nothing that is to be written has come to an end for 10 s");
-
-    /** Offset of the last record of cluster metadata this broker has applied. */
-    public final Gauge metadataOffset =
-            gauge("flotilla_metadata_offset", "Offset of the last record of cluster metadata this broker has applied");
-
     public Metrics() {
         JvmMetrics.register(registry);
     }
@@ -186,7 +142,17 @@ public final class Metrics {
                 .register(registry);
     }
 
-    private Counter counter(String name, String help) {
+    /** The counter of this name, without its {@code _total}; the first call registers it. */
+    public Counter counter(String name, String help) {
+        return counters.computeIfAbsent(name, absent -> newCounter(name, help));
+    }
+
+    /** The gauge of this name; the first call registers it. */
+    public Gauge gauge(String name, String help) {
+        return gauges.computeIfAbsent(name, absent -> newGauge(name, help));
+    }
+
+    private Counter newCounter(String name, String help) {
         return new Counter(io.prometheus.metrics.core.metrics.Counter.builder()
                 .name(name)
                 .help(help)
@@ -194,7 +160,7 @@ public final class Metrics {
                 .register(registry));
     }
 
-    private Gauge gauge(String name, String help) {
+    private Gauge newGauge(String name, String help) {
         Gauge gauge = new Gauge();
         GaugeWithCallback.builder()
                 .name(name)

@@ -2,12 +2,19 @@ package io.flotilla.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.BrokerTestHooks;
+import io.flotilla.broker.StartException;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.net.RealEnvironment;
+import io.flotilla.broker.replica.Rules;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -19,8 +26,23 @@ class MetricsDocTest {
     private static final Path PAGE = Path.of("..", "docs", "metrics.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z_]+)` \\| (\\w+) \\| \\S.*\\|$");
 
+    /** Components register their metrics when a broker builds them. */
+    private static Metrics metricsOfABroker() throws StartException {
+        BrokerConfig config =
+                BrokerConfig.of(Map.of("node.id", "1", "listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", "/data"));
+        Metrics metrics = new Metrics();
+        RealEnvironment real = RealEnvironment.open(config, new MemoryFileSystem(), metrics);
+        try {
+            BrokerTestHooks.start(config, real.environment(), metrics, Rules.ALL)
+                    .shutdown();
+        } finally {
+            real.close();
+        }
+        return metrics;
+    }
+
     @Test
-    void everyMetricIsOnThePageAndNothingElse() throws IOException {
+    void everyMetricIsOnThePageAndNothingElse() throws IOException, StartException {
         SortedMap<String, String> documented = new TreeMap<>();
         Matcher rows = ROW.matcher(Files.readString(PAGE));
         while (rows.find()) {
@@ -28,7 +50,7 @@ class MetricsDocTest {
                     .as("documented twice: %s", rows.group(1))
                     .isNull();
         }
-        Metrics metrics = new Metrics();
+        Metrics metrics = metricsOfABroker();
         metrics.api("Produce").answered(1, 1, 1);
         metrics.api("Produce").failed();
         SortedMap<String, String> registered = new TreeMap<>();

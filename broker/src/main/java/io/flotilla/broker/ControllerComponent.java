@@ -1,0 +1,84 @@
+package io.flotilla.broker;
+
+import io.flotilla.broker.api.admin.AddRaftVoterHandler;
+import io.flotilla.broker.api.admin.AlterConfigsHandler;
+import io.flotilla.broker.api.admin.AlterPartitionReassignmentsHandler;
+import io.flotilla.broker.api.admin.CreatePartitionsHandler;
+import io.flotilla.broker.api.admin.CreateTopicsHandler;
+import io.flotilla.broker.api.admin.DeleteTopicsHandler;
+import io.flotilla.broker.api.admin.DescribeQuorumHandler;
+import io.flotilla.broker.api.admin.IncrementalAlterConfigsHandler;
+import io.flotilla.broker.api.admin.ListPartitionReassignmentsHandler;
+import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.api.admin.NewLeaders;
+import io.flotilla.broker.api.admin.RemoveRaftVoterHandler;
+import io.flotilla.broker.api.admin.UnregisterBrokerHandler;
+import io.flotilla.broker.api.admin.UpdateFeaturesHandler;
+import io.flotilla.broker.api.admin.VoterChanges;
+import io.flotilla.broker.api.internal.AssignmentReachedHandler;
+import io.flotilla.broker.api.internal.MetadataBegunHandler;
+import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
+import io.flotilla.broker.api.internal.RegisterBrokerHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.coordinator.MachineHost;
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.log.model.LogId;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The controller: runs on the broker that leads the metadata partition, and answers all changes of cluster metadata. */
+@NullMarked
+final class ControllerComponent implements Component {
+    private final BrokerParts parts;
+    private final MachineHost<ClusterController> host;
+
+    ControllerComponent(BrokerParts parts) {
+        this.parts = parts;
+        this.host = new MachineHost<>(
+                "the cluster metadata",
+                (term, timers, maxBatchBytes) -> new ClusterController(
+                        term,
+                        parts.config(),
+                        parts.shards(),
+                        parts.environment().random().newGenerator(),
+                        parts.directories()::logs),
+                parts.environment().clock());
+    }
+
+    @Override
+    public List<ReplicaListener> replicaListeners(LogId log) {
+        boolean isMetadata = new PartitionId(log.topicId(), log.partition()).equals(PartitionId.METADATA);
+        return isMetadata ? List.of(parts.metadata(), host) : List.of();
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        Clock clock = parts.environment().clock();
+        MetadataCache metadata = parts.metadata();
+        MetadataLeader leader = new MetadataLeader(host);
+        VoterChanges voterChanges = new VoterChanges(parts::metadataReplica, clock);
+        NewLeaders newLeaders = new NewLeaders(metadata, parts.leaders(), clock);
+        return List.of(
+                new CreateTopicsHandler(leader, newLeaders),
+                new CreatePartitionsHandler(leader, newLeaders),
+                new DeleteTopicsHandler(leader),
+                new AlterPartitionReassignmentsHandler(leader),
+                new ListPartitionReassignmentsHandler(leader),
+                new AssignmentReachedHandler(leader),
+                new AlterConfigsHandler(leader),
+                new IncrementalAlterConfigsHandler(leader),
+                new AddRaftVoterHandler(leader, voterChanges),
+                new RemoveRaftVoterHandler(leader, voterChanges),
+                new DescribeQuorumHandler(metadata, parts::metadataReplica, clock),
+                new MetadataBegunHandler(parts.metadataBirth()::begun),
+                new RegisterBrokerHandler(leader),
+                new UnregisterBrokerHandler(leader),
+                new UpdateFeaturesHandler(leader),
+                new ProducerIdBlockHandler(leader));
+    }
+}

@@ -1,0 +1,91 @@
+package io.flotilla.broker;
+
+import io.flotilla.broker.api.group.ConsumerGroupHeartbeatHandler;
+import io.flotilla.broker.api.group.DeleteGroupsHandler;
+import io.flotilla.broker.api.group.DescribeGroupsHandler;
+import io.flotilla.broker.api.group.FindCoordinatorHandler;
+import io.flotilla.broker.api.group.HeartbeatHandler;
+import io.flotilla.broker.api.group.JoinGroupHandler;
+import io.flotilla.broker.api.group.LeaveGroupHandler;
+import io.flotilla.broker.api.group.ListGroupsHandler;
+import io.flotilla.broker.api.group.OffsetCommitHandler;
+import io.flotilla.broker.api.group.OffsetDeleteHandler;
+import io.flotilla.broker.api.group.OffsetFetchHandler;
+import io.flotilla.broker.api.group.SyncGroupHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.controller.client.InternalTopics;
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.GroupSettings;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.log.model.LogId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** Consumer groups and their committed offsets, coordinated on the partitions of {@code __consumer_offsets}. */
+@NullMarked
+final class GroupComponent implements Component {
+    private static final CompletableFuture<Void> CAUGHT_UP = CompletableFuture.completedFuture(null);
+
+    private final BrokerParts parts;
+    private final InternalTopics internalTopics;
+    private final GroupCoordinators groups;
+
+    GroupComponent(BrokerParts parts) {
+        this.parts = parts;
+        this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
+        this.groups = new GroupCoordinators(
+                GroupSettings.of(parts.config()),
+                parts.environment().clock(),
+                parts.environment().random(),
+                parts.metadata(),
+                parts.leaders(),
+                parts.shards(),
+                this::createTopic);
+}
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.
+    private void createTopic() {
+ internalTopics.ensure(GroupCoordinators.TOPIC);
+}
+
+    @Override
+    public List<ReplicaListener> replicaListeners(LogId log) {
+        return log.topic().equals(GroupCoordinators.TOPIC)
+                ? List.of(groups.replicaOpened(new PartitionId(log.topicId(), log.partition())))
+                : List.of();
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        MetadataCache metadata = parts.metadata();
+        return List.of(
+                new FindCoordinatorHandler(groups),
+                new JoinGroupHandler(groups),
+                new SyncGroupHandler(groups),
+                new HeartbeatHandler(groups),
+                new LeaveGroupHandler(groups),
+                new ConsumerGroupHeartbeatHandler(),
+                new OffsetCommitHandler(groups, metadata, this::caughtUp),
+                parts.upToDate(new OffsetFetchHandler(groups, metadata)),
+                new OffsetDeleteHandler(groups, metadata),
+                new ListGroupsHandler(groups),
+                new DescribeGroupsHandler(groups),
+                new DeleteGroupsHandler(groups));
+    }
+
+    /** Asks the metadata leader only if this broker has heard of topics that its metadata does not know. */
+    private CompletableFuture<Void> caughtUp() {
+        return parts.leaders().areAheadOf(parts.metadata().image())
+                ? parts.assignments().refreshed()
+                : CAUGHT_UP;
+    }
+
+    @Override
+    public void start() {
+        groups.start();
+    }
+}

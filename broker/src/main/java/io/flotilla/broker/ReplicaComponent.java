@@ -1,0 +1,64 @@
+package io.flotilla.broker;
+
+import io.flotilla.broker.api.internal.DescribeReplicasHandler;
+import io.flotilla.broker.api.internal.ForceReplicaHandler;
+import io.flotilla.broker.api.internal.RangeChecksumHandler;
+import io.flotilla.broker.api.internal.ReadCommittedHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.BalanceProperties;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.request.Handler;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** The replicas of this broker: their Raft traffic, opening and closing them as metadata says, and inspecting them. */
+@NullMarked
+final class ReplicaComponent implements Component {
+    private static final long CLOSE_POLL_MS = 20;
+
+    private final BrokerParts parts;
+    private final Replicas replicas;
+    private MetadataImage previous = MetadataImage.EMPTY;
+
+    ReplicaComponent(BrokerParts parts) {
+        this.parts = parts;
+        this.replicas = parts.replicas();
+        BrokerGauges.follow(parts.metrics(), replicas, parts.metadata());
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(
+                new ReadCommittedHandler(replicas),
+                new RangeChecksumHandler(
+                        replicas, parts.environment().scheduler().blocking()),
+                new DescribeReplicasHandler(parts.config().nodeId(), parts.metadata(), replicas, parts.shards()),
+                new ForceReplicaHandler(replicas, parts.environment().clock(), parts.peerLinks()::callers));
+    }
+
+    @Override
+    public void start() {
+        parts.peerLinks().listen(parts.shards());
+        parts.shards().start();
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        parts.shards().limitCopying(parts.layers(image).value(BalanceProperties.LEADER_THROTTLED_RATE));
+        replicas.apply(image);
+        parts.leaders().forgetDeleted(previous, image);
+        previous = image;
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        // A full disk must not keep the broker from stopping.
+        PeriodicTask abandonFullDisks =
+                PeriodicTask.every(parts.metadataLoop(), CLOSE_POLL_MS, parts.directories()::leaveWhatFindsNoRoom);
+        abandonFullDisks.start(0);
+        return replicas.close().whenComplete((closed, failure) -> abandonFullDisks.stop());
+    }
+}

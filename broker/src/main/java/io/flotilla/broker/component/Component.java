@@ -1,0 +1,58 @@
+package io.flotilla.broker.component;
+
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.log.model.LogId;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One feature of a broker: its request handlers, its replicated state, its background work and its part in readiness.
+ *
+ * <p>The constructor builds the feature and registers its metrics, but starts nothing. The broker then calls {@link #start},
+ * {@link #metadataChanged} for every image, and {@link #stop}. A feature overrides only what it needs.
+ */
+public interface Component {
+    /** The APIs that this component answers. Called once, before {@link #start}. */
+    default List<Handler<?, ?>> handlers() {
+        return List.of();
+    }
+
+    /** The listeners for a replica that the broker is opening; this is how a coordinator attaches to its partitions. Any thread. */
+    default List<ReplicaListener> replicaListeners(LogId log) {
+        return List.of();
+    }
+
+    /**
+     * Starts background work and binds ports. Runs on the thread that starts the broker, before any metadata is known.
+     *
+     * @throws IOException with a message for the operator; the broker then stops all components and does not start
+     */
+    default void start() throws IOException {}
+
+    /**
+     * Applies a metadata image. Runs on the metadata loop, and only for images that contain this process's registration, so an
+     * image never lacks what existed when the broker started.
+     */
+    default void metadataChanged(MetadataImage image) {}
+
+    /** Runs once on the metadata loop, after all components have applied the first images. */
+    default void metadataLoaded() {}
+
+    /** What keeps the broker from being ready, in words for an operator; null if this component is ready. Any thread. */
+    default @Nullable String readinessProblem() {
+        return null;
+    }
+
+    /**
+     * Stops background work and releases resources. Runs on the metadata loop, also if {@link #start} failed or never ran.
+     *
+     * @return completes on any thread; the components listed before this one keep running until then
+     */
+    default CompletableFuture<Void> stop() {
+        return CompletableFuture.completedFuture(null);
+    }
+}

@@ -1,0 +1,89 @@
+package io.flotilla.broker.component;
+
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.log.model.LogId;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All components of a broker, as one. They start in the order of the list and stop in reverse, so a component may rely on those
+ * before it for its whole life. Threading is as in {@link Component}.
+ */
+public final class Components implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(Components.class);
+
+    private final List<Component> all;
+    private final EventLoop loop;
+
+    /** Combines the components; {@code loop} is the metadata loop. */
+    public Components(List<Component> all, EventLoop loop) {
+        this.all = List.copyOf(all);
+        this.loop = loop;
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return all.stream().flatMap(component -> component.handlers().stream()).toList();
+    }
+
+    @Override
+    public List<ReplicaListener> replicaListeners(LogId log) {
+        return all.stream()
+                .flatMap(component -> component.replicaListeners(log).stream())
+                .toList();
+    }
+
+    @Override
+    public void start() throws IOException {
+        for (Component component : all) {
+            component.start();
+        }
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        all.forEach(component -> component.metadataChanged(image));
+    }
+
+    @Override
+    public void metadataLoaded() {
+        all.forEach(Component::metadataLoaded);
+    }
+
+    /** The problem of the first component that has one. */
+    @Override
+    public @Nullable String readinessProblem() {
+        for (Component component : all) {
+            String problem = component.readinessProblem();
+            if (problem != null) {
+                return problem;
+            }
+        }
+        return null;
+    }
+
+    /** May be called from any thread, and never fails: it logs a component that fails to stop, and stops the rest. */
+    @Override
+    public CompletableFuture<Void> stop() {
+        CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            Component component = all.get(i);
+            stopped = stopped.thenComposeAsync(previous -> component.stop(), loop)
+                    .exceptionally(failure -> {
+                        LOG.error(
+                                "{} failed to stop cleanly",
+                                component.getClass().getSimpleName(),
+                                failure);
+                        return null;
+                    });
+        }
+        return stopped;
+    }
+}
