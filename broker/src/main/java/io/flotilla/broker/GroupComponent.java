@@ -45,12 +45,12 @@ final class GroupComponent implements Component {
                 parts.leaders(),
                 parts.shards(),
                 this::createTopic);
-}
+    }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.
     private void createTopic() {
- internalTopics.ensure(GroupCoordinators.TOPIC);
-}
+        internalTopics.ensure(GroupCoordinators.TOPIC);
+    }
 
     @Override
     public List<ReplicaListener> replicaListeners(LogId log) {

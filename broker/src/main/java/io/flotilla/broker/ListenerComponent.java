@@ -4,20 +4,16 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.env.Environment;
-import io.flotilla.broker.env.Network;
 import io.flotilla.broker.request.ControllerForwarder;
 import io.flotilla.broker.request.Dispatcher;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestLimits;
-import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The listeners that clients and other brokers connect to, and the dispatcher behind them. */
 @NullMarked
@@ -38,12 +34,13 @@ final class ListenerComponent implements Component {
                 new ControllerForwarder(config.nodeId(), parts.leaders(), parts.peers(), environment.clock());
         RequestLimits limits = RequestLimits.of(config.get(BrokerProperties.QUEUED_MAX_REQUEST_BYTES));
         Dispatcher dispatcher = new Dispatcher(table, limits, forwarder, environment.clock(), parts.metrics());
-listeners = BoundListeners.bind(config, environment.network(), dispatcher, parts.peerLinks());
-}
+        listeners = BoundListeners.bind(config, environment.network(), dispatcher, parts.peerLinks());
+    }
 
     /** The bound address of the inter-broker listener. Only after {@link #start}. */
     InetSocketAddress address() {
-        return Objects.requireNonNull(listeners, "the listeners have not started").address();
+        return Objects.requireNonNull(listeners, "the listeners have not started")
+                .address();
     }
 
     @Override

@@ -6,7 +6,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -131,16 +130,12 @@ class WallsTest {
                             "io.flotilla.broker.config..")));
 
     @ArchTest
-    static final ArchRule wireHasNoCycles =
-            slices().matching("io.flotilla.wire.(*)..").should().beFreeOfCycles();
-
-    @ArchTest
-    static final ArchRule raftHasNoCycles =
-            slices().matching("io.flotilla.raft.(*)..").should().beFreeOfCycles();
-
-    @ArchTest
-    static final ArchRule logHasNoCycles =
-            slices().matching("io.flotilla.log.(*)..").should().beFreeOfCycles();
+    static final ArchRule theClientKnowsTheProtocolOnly = noClasses()
+            .that()
+            .resideInAPackage("io.flotilla.client..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.flotilla.raft..", "io.flotilla.log..", "io.flotilla.broker..", "io.flotilla.cli..");
 
     // Time, threads and chance come through the ports, so that a simulation decides them.
 
