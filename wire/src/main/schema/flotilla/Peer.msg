@@ -14,6 +14,7 @@ response
   errorMessage  string?
   nodeId        int32        # the answering broker's
   incarnation   int64
+  highestFormat int16  = 1 tag 0   # the highest format version that the answering broker reads
 
 # Opaque bytes, one-way: there is no response.
 api 32001 PeerFrame versions 0 flexible 0+

@@ -17,6 +17,8 @@ import io.flotilla.broker.lifecycle.ReplicaOpener;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -38,6 +40,7 @@ import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.wire.message.ApiMessage;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -104,7 +107,8 @@ final class BrokerParts {
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();
         int nodeId = config.nodeId();
-        this.peers = new PeerLinks(new PeerIdentity(nodeId, incarnation, () -> this.clusterId), environment, metrics);
+        PeerIdentity identity = new PeerIdentity(nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion);
+        this.peers = new PeerLinks(identity, environment, metrics);
         this.shards = new Shards(
                 nodeId,
                 incarnation,
@@ -164,7 +168,17 @@ final class BrokerParts {
     /** Connects the core to the components that were built on it. */
     void install(Component installed) {
         this.components = installed;
-        this.handlers = new HandlerTable(components.handlers(), environment.clock(), metrics);
+        this.handlers = new HandlerTable(components.handlers(), this::currentLevels, environment.clock(), metrics);
+    }
+
+    /** Empty until the image has this process's registration: an earlier image may be older than what the last process reported. */
+    private Optional<FeatureLevels> currentLevels() {
+        MetadataImage image = metadata.image();
+        return image.isRegistered(config.nodeId(), incarnation) ? Optional.of(image.features()) : Optional.empty();
+    }
+
+    private int formatVersion() {
+        return metadata.image().features().formatVersion();
     }
 
     /** Whether this broker alone had the metadata and has lost all of it: nobody else is to be asked, but whoever runs it. */

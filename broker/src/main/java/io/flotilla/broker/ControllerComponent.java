@@ -24,18 +24,29 @@ import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.model.LogId;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The controller: runs on the broker that leads the metadata partition, and answers all changes of cluster metadata. */
 @NullMarked
 final class ControllerComponent implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerComponent.class);
+    private static final long UPGRADE_CHECK_MS = 1_000;
+
     private final BrokerParts parts;
     private final MachineHost<ClusterController> host;
+    private final PeriodicTask featureUpgrades;
+    private long loggedFeatureEpoch = -1;
 
     ControllerComponent(BrokerParts parts) {
         this.parts = parts;
@@ -48,6 +59,36 @@ final class ControllerComponent implements Component {
                         parts.environment().random().newGenerator(),
                         parts.directories()::logs),
                 parts.environment().clock());
+        this.featureUpgrades = PeriodicTask.everyAsync(parts.metadataLoop(), UPGRADE_CHECK_MS, this::upgradeFeatures);
+    }
+
+    @Override
+    public void start() {
+        featureUpgrades.start();
+    }
+
+    /** Raises the levels when the last obstacle went without a registration, as when an old broker is unregistered. */
+    private CompletableFuture<?> upgradeFeatures() {
+        // Fails wherever the controller is not active; the next run tries again.
+        return host.submit(ClusterController::upgradeFeatures).handle((nothing, failure) -> failure == null);
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        FeatureLevels levels = image.features();
+        if (levels.epoch() > loggedFeatureEpoch) {
+            loggedFeatureEpoch = levels.epoch();
+            LOG.info("Feature levels of the cluster: {}", levels);
+        }
+        if (levels.areHighest()) {
+            featureUpgrades.stop();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        featureUpgrades.stop();
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

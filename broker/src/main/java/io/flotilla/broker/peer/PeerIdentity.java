@@ -1,5 +1,6 @@
 package io.flotilla.broker.peer;
 
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -8,5 +9,7 @@ import java.util.function.Supplier;
  * @param nodeId unique in the cluster
  * @param incarnation another one for each start of the process
  * @param clusterId the cluster's id, or null until it is known; asked at every greeting, from any thread
+ * @param highestFormat the highest format version that this broker reads
+ * @param clusterFormat the cluster's format version as far as this broker knows it; called from any thread
  */
-public record PeerIdentity(int nodeId, long incarnation, Supplier<String> clusterId) {}
+public record PeerIdentity(int nodeId, long incarnation, Supplier<String> clusterId, int highestFormat, IntSupplier clusterFormat) {}

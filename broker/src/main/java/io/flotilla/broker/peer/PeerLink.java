@@ -57,6 +57,9 @@ final class PeerLink implements ConnectionHandler {
     /** The connection while the link is up, else null. */
     private volatile Connection up;
 
+    /** The highest format version that the other broker reads; set before the link is up. */
+    private volatile int peerFormat;
+
     /** The connection, greeted or not; null while there is none. */
     private Connection connection;
 
@@ -104,7 +107,7 @@ final class PeerLink implements ConnectionHandler {
     /** Sends a frame, or returns false; takes over the payload in any case. */
     boolean send(ByteBuf payload) {
         Connection to = up;
-        if (to == null || to.pendingBytes() > Math.max(MAX_PENDING_BYTES, 2L * largestFrame.get())) {
+        if (to == null || isTooOld(peerFormat) || to.pendingBytes() > Math.max(MAX_PENDING_BYTES, 2L * largestFrame.get())) {
             payload.release();
             return false;
         }
@@ -259,12 +262,23 @@ final class PeerLink implements ConnectionHandler {
             complain("Refused by " + name + ": " + answer.errorMessage());
             listener.rejected(nodeId, answer.errorMessage());
             connection.close();
+        } else if (isTooOld(answer.highestFormat())) {
+            // Its own link to this broker stays up, so its registration gets a refusal that says why.
+            pauseMs = MAX_PAUSE_MS;
+            complain("No link to " + name + ": it reads only format version " + answer.highestFormat() + ", and the cluster uses " + identity.clusterFormat().getAsInt() + "; install a newer release there");
+            connection.close();
         } else {
+            peerFormat = answer.highestFormat();
             timer = loop.schedule(this::greet, GREETING_MS);
             if (up == null) {
                 established(answer.incarnation());
             }
         }
+    }
+
+    /** Whether a broker that reads this format version could not read what the cluster sends. */
+    private boolean isTooOld(int format) {
+        return format < identity.highestFormat() && format < identity.clusterFormat().getAsInt();
     }
 
     private void established(long incarnation) {

@@ -103,7 +103,7 @@ final class PeerReception {
 
     PeerHelloResponse answer(Verdict verdict) {
         PeerHelloResponse.Builder answer =
-                PeerHelloResponse.builder().nodeId(identity.nodeId()).incarnation(identity.incarnation());
+                PeerHelloResponse.builder().nodeId(identity.nodeId()).incarnation(identity.incarnation()).highestFormat((short) identity.highestFormat());
         if (verdict instanceof Rejected rejected) {
             answer.errorCode(rejected.error().code()).errorMessage(rejected.message());
         }

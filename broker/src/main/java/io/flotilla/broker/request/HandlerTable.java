@@ -2,6 +2,7 @@ package io.flotilla.broker.request;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ApiKey;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Every API this broker answers. What ApiVersions tells clients is made from it, so it cannot differ from what is answered.
@@ -22,9 +24,10 @@ public final class HandlerTable {
      * The given handlers, and two that the table knows best itself: ApiVersions, and Forward for those
      * {@linkplain Handler#onController() on the controller}.
      *
+     * @param levels the finalized feature levels for ApiVersions, empty while they are unknown; called on any thread
      * @throws IllegalArgumentException when two handlers answer one API
      */
-    public HandlerTable(List<Handler<?, ?>> handlers, Clock clock, Metrics metrics) {
+    public HandlerTable(List<Handler<?, ?>> handlers, Supplier<Optional<FeatureLevels>> levels, Clock clock, Metrics metrics) {
         this.logThrottle = new LogThrottle(clock);
         List<ApiKey> advertised = new ArrayList<>();
         Map<ApiKey, Route> onController = new EnumMap<>(ApiKey.class);
@@ -38,7 +41,7 @@ public final class HandlerTable {
             }
         }
         advertised.add(ApiKey.API_VERSIONS);
-        add(new ApiVersionsHandler(advertised), metrics);
+        add(new ApiVersionsHandler(advertised, levels), metrics);
         add(new ForwardHandler(onController), metrics);
     }
 

@@ -22,6 +22,23 @@ class PeerIdentityTest extends PeerLinksFixture {
     }
 
     @Test
+    void aBrokerThatIsTooOldIsSentNothingButGetsAnswers() {
+        Broker one = broker(1, 11, 2);
+        Broker old = new Broker(2, 22, 1).listening().knowing(1);
+        loop.advance(100);
+        assertThat(one.send(2, "before")).isTrue();
+        one.clusterFormat = 2;
+        assertThat(one.send(2, "after")).isFalse();
+        loop.advance(5_000);
+        assertThat(one.heard()).containsExactly("connected 2 22", "disconnected 2");
+        assertThat(old.heard()).containsExactly("connected 1 11", "frame 1 11 before");
+
+        var answer = old.forward(1, "registration");
+        loop.advance(100);
+        assertThat(answer).isCompleted();
+    }
+
+    @Test
     void aClusterIdThatIsNotKnownYetFitsAny() {
         Broker one = broker(1, 11, 2);
         broker(2, 22);

@@ -67,11 +67,16 @@ abstract class PeerLinksFixture {
         private final List<String> heard = new ArrayList<>();
         final PeerLinks links;
         String clusterId = "cluster";
+        int clusterFormat = 1;
         boolean answering = true;
 
         Broker(int nodeId, long incarnation) {
+            this(nodeId, incarnation, 2);
+        }
+
+        Broker(int nodeId, long incarnation, int highestFormat) {
             this.nodeId = nodeId;
-            PeerIdentity identity = new PeerIdentity(nodeId, incarnation, () -> clusterId);
+            PeerIdentity identity = new PeerIdentity(nodeId, incarnation, () -> clusterId, highestFormat, () -> clusterFormat);
             this.links = new PeerLinks(identity, environment(), new Metrics());
             links.listen(this);
             brokers.add(this);

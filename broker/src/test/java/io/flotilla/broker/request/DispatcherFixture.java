@@ -14,6 +14,7 @@ import io.flotilla.wire.message.ProduceResponse;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,7 +39,7 @@ public abstract class DispatcherFixture {
             new TestHandler<>(ApiKey.PRODUCE, false, error -> null);
     final Metrics metrics = new Metrics();
     public final Dispatcher dispatcher = new Dispatcher(
-            new HandlerTable(List.of(heartbeats, fetches, produces), loop, metrics), LIMITS, null, loop, metrics);
+            new HandlerTable(List.of(heartbeats, fetches, produces), Optional::empty, loop, metrics), LIMITS, null, loop, metrics);
     public final List<TestConnection> connections = new ArrayList<>();
     public final TestConnection client = connect();
 

@@ -19,6 +19,7 @@ import io.flotilla.wire.message.HeartbeatRequest;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -101,7 +102,7 @@ class ForwardingTest {
         Metrics metrics = new Metrics();
         ControllerForwarder forwarder = new ControllerForwarder(nodeId, partition -> leader, peers, loop);
         return new Dispatcher(
-                new HandlerTable(List.of(handler), loop, metrics), RequestLimits.of(1 << 20), forwarder, loop, metrics);
+                new HandlerTable(List.of(handler), Optional::empty, loop, metrics), RequestLimits.of(1 << 20), forwarder, loop, metrics);
     }
 
     @AfterEach

@@ -27,6 +27,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -164,7 +165,7 @@ class ProduceHandlerTest {
 
     private TestConnection connect(int broker) {
         Metrics metrics = new Metrics();
-        HandlerTable table = new HandlerTable(List.of(handler(broker)), cluster.loop, metrics);
+        HandlerTable table = new HandlerTable(List.of(handler(broker)), Optional::empty, cluster.loop, metrics);
         Dispatcher dispatcher = new Dispatcher(table, RequestLimits.of(1 << 20), null, cluster.loop, metrics);
         return new TestConnection(cluster.loop, dispatcher.client("PLAINTEXT"));
     }
