@@ -107,7 +107,8 @@ final class BrokerParts {
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();
         int nodeId = config.nodeId();
-        PeerIdentity identity = new PeerIdentity(nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion);
+        PeerIdentity identity =
+                new PeerIdentity(nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion);
         this.peers = new PeerLinks(identity, environment, metrics);
         this.shards = new Shards(
                 nodeId,

@@ -26,6 +26,7 @@ final class SimCluster {
     private static final String SECOND_DIRECTORY = "/data2";
 
     private final boolean twoDirectories;
+    private final boolean holdsLevels;
 
     SimCluster(int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant) {
         Metrics metrics = new Metrics();
@@ -35,6 +36,7 @@ final class SimCluster {
         twoDirectories = random.nextBoolean();
         // From none to one that is never full.
         long redoBytes = random.nextInt(4) == 0 ? 0 : 4096L << 2 * random.nextInt(5);
+        holdsLevels = random.nextInt(3) == 0;
         for (int id = 1; id <= size; id++) {
             SimBroker broker = new SimBroker(
                     id,
@@ -51,7 +53,7 @@ final class SimCluster {
         }
     }
 
-    private static Map<String, String> properties(
+    private Map<String, String> properties(
             int id, int size, boolean prompt, int leaseMs, long redoBytes, boolean twoDirectories) {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("node.id", String.valueOf(id));
@@ -77,6 +79,7 @@ final class SimCluster {
         properties.put("offsets.topic.num.partitions", "1");
         properties.put("group.min.session.timeout.ms", "1000");
         properties.put("group.initial.rebalance.delay.ms", "100");
+        properties.put("feature.auto.upgrade.enable", String.valueOf(!holdsLevels));
         if (prompt) {
             properties.put("raft.election.timeout.ms", "400");
         }
@@ -91,6 +94,11 @@ final class SimCluster {
 
     boolean hasTwoDirectories() {
         return twoDirectories;
+    }
+
+    /** Whether feature levels rise only on request. */
+    boolean holdsLevels() {
+        return holdsLevels;
     }
 
     int size() {

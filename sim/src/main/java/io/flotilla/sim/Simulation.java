@@ -172,6 +172,7 @@ final class Simulation {
                 topic -> reads.put(topic, topic.equals(LINEARIZABLE) ? Reads.CURRENT_ANYWHERE : Reads.ANYWHERE));
         workloads.add(
                 new ConsumerWorkload(newClient("consumer"), history, options.brokers(), reads, PARTITIONS, oracle));
+        workloads.add(new FeatureWorkload(newClient("features"), cluster, options.seconds()));
     }
 
     private List<CreateTopicsRequest.Config> configs(String topic) {

@@ -12,4 +12,5 @@ import java.util.function.Supplier;
  * @param highestFormat the highest format version that this broker reads
  * @param clusterFormat the cluster's format version as far as this broker knows it; called from any thread
  */
-public record PeerIdentity(int nodeId, long incarnation, Supplier<String> clusterId, int highestFormat, IntSupplier clusterFormat) {}
+public record PeerIdentity(
+        int nodeId, long incarnation, Supplier<String> clusterId, int highestFormat, IntSupplier clusterFormat) {}

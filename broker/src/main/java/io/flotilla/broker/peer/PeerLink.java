@@ -107,7 +107,9 @@ final class PeerLink implements ConnectionHandler {
     /** Sends a frame, or returns false; takes over the payload in any case. */
     boolean send(ByteBuf payload) {
         Connection to = up;
-        if (to == null || isTooOld(peerFormat) || to.pendingBytes() > Math.max(MAX_PENDING_BYTES, 2L * largestFrame.get())) {
+        if (to == null
+                || isTooOld(peerFormat)
+                || to.pendingBytes() > Math.max(MAX_PENDING_BYTES, 2L * largestFrame.get())) {
             payload.release();
             return false;
         }
@@ -265,7 +267,9 @@ final class PeerLink implements ConnectionHandler {
         } else if (isTooOld(answer.highestFormat())) {
             // Its own link to this broker stays up, so its registration gets a refusal that says why.
             pauseMs = MAX_PAUSE_MS;
-            complain("No link to " + name + ": it reads only format version " + answer.highestFormat() + ", and the cluster uses " + identity.clusterFormat().getAsInt() + "; install a newer release there");
+            complain("No link to " + name + ": it reads only format version " + answer.highestFormat()
+                    + ", and the cluster uses " + identity.clusterFormat().getAsInt()
+                    + "; install a newer release there");
             connection.close();
         } else {
             peerFormat = answer.highestFormat();
@@ -278,7 +282,8 @@ final class PeerLink implements ConnectionHandler {
 
     /** Whether a broker that reads this format version could not read what the cluster sends. */
     private boolean isTooOld(int format) {
-        return format < identity.highestFormat() && format < identity.clusterFormat().getAsInt();
+        return format < identity.highestFormat()
+                && format < identity.clusterFormat().getAsInt();
     }
 
     private void established(long incarnation) {

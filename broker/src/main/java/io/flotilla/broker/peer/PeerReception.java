@@ -102,8 +102,10 @@ final class PeerReception {
     }
 
     PeerHelloResponse answer(Verdict verdict) {
-        PeerHelloResponse.Builder answer =
-                PeerHelloResponse.builder().nodeId(identity.nodeId()).incarnation(identity.incarnation()).highestFormat((short) identity.highestFormat());
+        PeerHelloResponse.Builder answer = PeerHelloResponse.builder()
+                .nodeId(identity.nodeId())
+                .incarnation(identity.incarnation())
+                .highestFormat((short) identity.highestFormat());
         if (verdict instanceof Rejected rejected) {
             answer.errorCode(rejected.error().code()).errorMessage(rejected.message());
         }

@@ -72,21 +72,24 @@ final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersion
         }
         ApiVersionsResponse.Builder answer =
                 ApiVersionsResponse.builder().apiKeys(apis).supportedFeatures(supported(context.apiVersion()));
-        levels.get().ifPresent(known -> answer.finalizedFeaturesEpoch(known.epoch()).finalizedFeatures(finalized(known)));
+        levels.get()
+                .ifPresent(known -> answer.finalizedFeaturesEpoch(known.epoch()).finalizedFeatures(finalized(known)));
         return CompletableFuture.completedFuture(answer.build());
     }
 
     private static List<SupportedFeature> supported(short version) {
         return Arrays.stream(Feature.values())
                 .filter(feature -> feature.lowest() > 0 || version >= FIRST_WITH_LEVEL_ZERO)
-                .map(feature -> new SupportedFeature(feature.title(), (short) feature.lowest(), (short) feature.highest()))
+                .map(feature ->
+                        new SupportedFeature(feature.title(), (short) feature.lowest(), (short) feature.highest()))
                 .toList();
     }
 
     private static List<FinalizedFeature> finalized(FeatureLevels levels) {
         return Arrays.stream(Feature.values())
                 .filter(feature -> levels.level(feature) > 0)
-                .map(feature -> new FinalizedFeature(feature.title(), (short) levels.level(feature), (short) levels.level(feature)))
+                .map(feature -> new FinalizedFeature(
+                        feature.title(), (short) levels.level(feature), (short) levels.level(feature)))
                 .toList();
     }
 

@@ -27,7 +27,8 @@ public final class HandlerTable {
      * @param levels the finalized feature levels for ApiVersions, empty while they are unknown; called on any thread
      * @throws IllegalArgumentException when two handlers answer one API
      */
-    public HandlerTable(List<Handler<?, ?>> handlers, Supplier<Optional<FeatureLevels>> levels, Clock clock, Metrics metrics) {
+    public HandlerTable(
+            List<Handler<?, ?>> handlers, Supplier<Optional<FeatureLevels>> levels, Clock clock, Metrics metrics) {
         this.logThrottle = new LogThrottle(clock);
         List<ApiKey> advertised = new ArrayList<>();
         Map<ApiKey, Route> onController = new EnumMap<>(ApiKey.class);

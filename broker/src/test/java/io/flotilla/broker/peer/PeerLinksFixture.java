@@ -76,7 +76,8 @@ abstract class PeerLinksFixture {
 
         Broker(int nodeId, long incarnation, int highestFormat) {
             this.nodeId = nodeId;
-            PeerIdentity identity = new PeerIdentity(nodeId, incarnation, () -> clusterId, highestFormat, () -> clusterFormat);
+            PeerIdentity identity =
+                    new PeerIdentity(nodeId, incarnation, () -> clusterId, highestFormat, () -> clusterFormat);
             this.links = new PeerLinks(identity, environment(), new Metrics());
             links.listen(this);
             brokers.add(this);

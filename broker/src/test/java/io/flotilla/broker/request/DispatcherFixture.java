@@ -39,7 +39,11 @@ public abstract class DispatcherFixture {
             new TestHandler<>(ApiKey.PRODUCE, false, error -> null);
     final Metrics metrics = new Metrics();
     public final Dispatcher dispatcher = new Dispatcher(
-            new HandlerTable(List.of(heartbeats, fetches, produces), Optional::empty, loop, metrics), LIMITS, null, loop, metrics);
+            new HandlerTable(List.of(heartbeats, fetches, produces), Optional::empty, loop, metrics),
+            LIMITS,
+            null,
+            loop,
+            metrics);
     public final List<TestConnection> connections = new ArrayList<>();
     public final TestConnection client = connect();
 

@@ -102,7 +102,11 @@ class ForwardingTest {
         Metrics metrics = new Metrics();
         ControllerForwarder forwarder = new ControllerForwarder(nodeId, partition -> leader, peers, loop);
         return new Dispatcher(
-                new HandlerTable(List.of(handler), Optional::empty, loop, metrics), RequestLimits.of(1 << 20), forwarder, loop, metrics);
+                new HandlerTable(List.of(handler), Optional::empty, loop, metrics),
+                RequestLimits.of(1 << 20),
+                forwarder,
+                loop,
+                metrics);
     }
 
     @AfterEach
