@@ -53,6 +53,7 @@ public final class NettyNetwork implements Network {
     private final NettyScheduler scheduler;
     private final NetworkLimits limits;
     private final Metrics metrics;
+    private final ConnectionSlots slots;
     private final AtomicInteger accepted = new AtomicInteger();
     private final Map<InetAddress, Integer> acceptedByIp = new ConcurrentHashMap<>();
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
@@ -61,6 +62,7 @@ public final class NettyNetwork implements Network {
         this.scheduler = scheduler;
         this.limits = limits;
         this.metrics = metrics;
+        this.slots = new ConnectionSlots(limits.maxConnections());
         metrics.connections.follow(accepted::get);
     }
 
@@ -157,7 +159,7 @@ public final class NettyNetwork implements Network {
             channel.close();
             return;
         }
-        int excess = count(channel, remote.getAddress());
+        long excess = count(channel, remote.getAddress());
         if (excess > ROOM_FOR_BROKERS) {
             channel.close();
             refused(NettyConnection.describe(remote));
@@ -167,30 +169,41 @@ public final class NettyNetwork implements Network {
             ConnectionHandler handler = handlers.get();
             if (excess > 0) {
                 handler = new BrokersOnly(handler, this::refused);
+            } else if (slots.tryTake()) {
+                channel.closeFuture().addListener(closed -> slots.release());
+            } else {
+                logThrottle.log(
+                        LOG.atWarn(),
+                        "The connection from {} waits until another one closes: {} (max.connections) are open",
+                        NettyConnection.describe(remote),
+                        limits.maxConnections());
+                handler = new WaitingConnection(handler, slots);
             }
             start(channel, remote, maxFrameBytes, loop, handler, limits.maxIdleMs());
         }
     }
 
     /** Counts a connection until it is closed; returns how many are open above the limit that it exceeds most, or 0 or less. */
-    private int count(SocketChannel channel, InetAddress ip) {
+    private long count(SocketChannel channel, InetAddress ip) {
         int open = accepted.incrementAndGet();
         int openFromThere = acceptedByIp.merge(ip, 1, Integer::sum);
         channel.closeFuture().addListener(closed -> {
             accepted.decrementAndGet();
             acceptedByIp.computeIfPresent(ip, (same, count) -> count == 1 ? null : count - 1);
         });
-        return Math.max(open - limits.maxConnections(), openFromThere - limits.maxConnectionsPerIp());
+        long servedOrWaiting = (long) limits.maxConnections() + limits.backlog();
+        return Math.max(open - servedOrWaiting, openFromThere - limits.maxConnectionsPerIp());
     }
 
     private void refused(String remote) {
         metrics.connectionsRefused.increment();
         logThrottle.log(
                 LOG.atWarn(),
-                "Refusing a connection from {}: more than {} (max.connections) would be open, or more than {} from there"
-                        + " (max.connections.per.ip)",
+                "Refusing a connection from {}: {} (max.connections) are open and {} more wait, or more than {} would be open"
+                        + " from there (max.connections.per.ip)",
                 remote,
                 limits.maxConnections(),
+                limits.backlog(),
                 limits.maxConnectionsPerIp());
     }
 

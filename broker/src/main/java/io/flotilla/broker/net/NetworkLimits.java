@@ -3,10 +3,10 @@ package io.flotilla.broker.net;
 /**
  * What the network allows its clients.
  *
- * @param maxConnections most accepted connections open at once; of further ones only those of other brokers are kept
- * @param maxConnectionsPerIp the same for those from one address
+ * @param maxConnections most connections served at once; further ones wait, except those of other brokers
+ * @param maxConnectionsPerIp most connections from one address; further ones are closed, except those of other brokers
  * @param maxIdleMs an accepted connection without a byte in either direction for so long is closed; 0 for never
- * @param backlog connections the operating system may hold before they are accepted
+ * @param backlog connections the operating system may hold before they are accepted; as many may wait for {@code maxConnections}
  * @param sendBufferBytes what the system may hold for a connection until it is sent; {@link #SYSTEM} to let it choose
  * @param receiveBufferBytes what it may hold of a connection until it is read; {@link #SYSTEM} to let it choose
  */

@@ -30,8 +30,38 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NettyNetworkTest extends NettyNetworkFixture {
     @ParameterizedTest
     @MethodSource("transports")
-    void connectionsOverTheLimitAreClosedUnlessABrokerMadeThem(NettyTransport transport) throws IOException {
-        keepsOneClient(transport, new NetworkLimits(1, 100, 60_000, 10, -1, -1));
+    void connectionsOverTheLimitWaitInOrderUnlessABrokerMadeThem(NettyTransport transport) throws IOException {
+        List<Recorder> handlers =
+                Stream.generate(() -> new Recorder(Connection::send)).limit(4).toList();
+        serve(transport, new NetworkLimits(1, 100, 60_000, 10, -1, -1), handlers.toArray(Recorder[]::new));
+        Socket served = dial();
+        assertThat(firstAnswer(served, ApiKey.API_VERSIONS)).isZero();
+        Socket next = dial();
+        sendFirst(next, ApiKey.API_VERSIONS);
+        Await.until("connected", () -> handlers.get(1).connection != null);
+        Socket last = dial();
+        sendFirst(last, ApiKey.API_VERSIONS);
+        Await.until("connected", () -> handlers.get(2).connection != null);
+        assertThat(firstAnswer(dial(), ApiKey.PEER_HELLO)).isZero();
+        assertThat(handlers.get(1).frames).isEmpty();
+
+        served.close();
+        assertThat(next.getInputStream().read()).isZero();
+        assertThat(handlers.get(2).frames).isEmpty();
+        next.close();
+        assertThat(last.getInputStream().read()).isZero();
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
+    void connectionsAreClosedWhenTooManyWait(NettyTransport transport) throws IOException {
+        List<Recorder> handlers = Stream.generate(Recorder::new).limit(3).toList();
+        serve(transport, new NetworkLimits(1, 100, 60_000, 1, -1, -1), handlers.toArray(Recorder[]::new));
+        for (Recorder handler : handlers.subList(0, 2)) {
+            dial();
+            Await.until("connected", () -> handler.connection != null);
+        }
+        assertThat(firstAnswer(dial(), ApiKey.API_VERSIONS)).isEqualTo(-1);
     }
 
     @ParameterizedTest
@@ -62,10 +92,14 @@ class NettyNetworkTest extends NettyNetworkFixture {
 
     /** Sends a frame that begins as a request does; returns the first byte that comes back, or -1 when none does. */
     private static int firstAnswer(Socket socket, ApiKey api) throws IOException {
+        sendFirst(socket, api);
+        return socket.getInputStream().read();
+    }
+
+    private static void sendFirst(Socket socket, ApiKey api) throws IOException {
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         out.writeInt(Short.BYTES);
         out.writeShort(api.number());
-        return socket.getInputStream().read();
     }
 
     /** Until its first frame tells, each may be a broker's; but a process can have only so many. */
@@ -76,7 +110,7 @@ class NettyNetworkTest extends NettyNetworkFixture {
         Recorder last = new Recorder();
         serve(
                 transport,
-                new NetworkLimits(1, 1_000, 60_000, 1_000, -1, -1),
+                new NetworkLimits(1_000, 1, 60_000, 1_000, -1, -1),
                 Stream.concat(kept.stream(), Stream.of(last)).toArray(Recorder[]::new));
         for (int i = 0; i < kept.size(); i++) {
             dial();
