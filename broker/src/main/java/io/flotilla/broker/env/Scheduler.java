@@ -10,8 +10,13 @@ public interface Scheduler {
     /** The event loop with this number, from 0 to {@code loops() - 1}. */
     EventLoop loop(int number);
 
-    /** Runs tasks that block (file reads, fdatasync, recovery). Results go back to a loop as a task. */
+    /** Runs tasks that block (file reads, compaction, recovery). Results go back to a loop as a task. */
     Executor blocking();
+
+    /** Runs the writes and syncs that commits wait for, and nothing else: no read or request can take these threads. */
+    default Executor syncing() {
+        return blocking();
+    }
 
     /** How busy the processors have been lately. In a simulation they are always free. */
     default Processors processors() {

@@ -121,6 +121,7 @@ public final class LogDirectories {
                 path,
                 new MetaProperties(cluster, nodeId, environment.random().newUuid()),
                 environment.scheduler().blocking(),
+                environment.scheduler().syncing(),
                 environment.allocator(),
                 rules);
     }

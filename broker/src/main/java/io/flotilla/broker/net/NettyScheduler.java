@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Event loops that are Netty's own, so a connection and a partition on the same loop meet without a change of thread, and a
- * bounded pool of threads for what blocks.
+ * Event loops that are Netty's own, so a connection and a partition on the same loop meet without a change of thread, and two
+ * bounded pools of threads: one that writes and syncs, and one for whatever else blocks.
  */
 public final class NettyScheduler implements Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyScheduler.class);
@@ -43,11 +43,12 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private final List<NettyLoop> loops = new ArrayList<>();
     private final ProcessorLoad load = ProcessorLoad.ofSystem();
     private final ThreadPoolExecutor blocking;
+    private final ThreadPoolExecutor syncing;
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
     /**
      * @param loops event loops, each with a thread of its own
-     * @param blockingThreads most threads that may block at once; they end when idle
+     * @param blockingThreads most threads of each of the two pools; they end when idle
      */
     public NettyScheduler(int loops, int blockingThreads) {
         this(NettyTransport.best(), loops, blockingThreads);
@@ -59,15 +60,25 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         for (EventExecutor executor : group) {
             this.loops.add(new NettyLoop((io.netty.channel.EventLoop) executor));
         }
-        blocking = new ThreadPoolExecutor(
-                blockingThreads,
-                blockingThreads,
+        blocking = pool("flotilla-blocking", blockingThreads);
+        syncing = pool("flotilla-sync", blockingThreads);
+        LOG.info(
+                "{} event loops on {}, up to {} threads that sync and as many for other disk work",
+                loops,
+                transport.name(),
+                blockingThreads);
+    }
+
+    private static ThreadPoolExecutor pool(String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads,
+                threads,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("flotilla-blocking", true));
-        blocking.allowCoreThreadTimeOut(true);
-        LOG.info("{} event loops on {}, up to {} blocking threads", loops, transport.name(), blockingThreads);
+                new DefaultThreadFactory(name, true));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     private static final class Loops extends MultiThreadIoEventLoopGroup {
@@ -95,6 +106,11 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     @Override
     public Executor blocking() {
         return blocking;
+    }
+
+    @Override
+    public Executor syncing() {
+        return syncing;
     }
 
     @Override
@@ -135,8 +151,10 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
             return;
         }
         blocking.shutdown();
+        syncing.shutdown();
         try {
-            if (!blocking.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
+            if (!blocking.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+                    || !syncing.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("Blocking work did not end within {} s and is left behind", SHUTDOWN_SECONDS);
             }
             // A frame that another thread sends is a task of the loop, and its flush is another one.

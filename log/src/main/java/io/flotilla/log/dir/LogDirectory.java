@@ -73,13 +73,13 @@ public final class LogDirectory {
     private StopNote stop;
     private volatile HardStateJournal journal;
 
-    private LogDirectory(FileSystem files, Path path, Executor blocking, ByteBufAllocator allocator, LogRules rules)
+    private LogDirectory(FileSystem files, Path path, Executor blocking, Executor syncing, ByteBufAllocator allocator, LogRules rules)
             throws IOException {
         this.files = new OpenFiles(files, MOST_OPEN_FILES);
         this.path = path;
         this.identity = new DirectoryIdentity(this.files, path);
         this.notes = new DirectoryNotes(this.files, path);
-        this.flusher = new Flusher(path, blocking, CONCURRENT_SYNCS, this::fenced);
+        this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, this::fenced);
         this.redo = new DirectoryRedo(this.files, path, flusher);
         this.removals = new PacedRemovals(this.files, blocking);
         this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals);
@@ -97,12 +97,13 @@ public final class LogDirectory {
      */
     public static LogDirectory open(FileSystem files, Path path, MetaProperties identity, Executor blocking)
             throws IOException {
-        return open(files, path, identity, blocking, PooledByteBufAllocator.DEFAULT, LogRules.LOG);
+        return open(files, path, identity, blocking, blocking, PooledByteBufAllocator.DEFAULT, LogRules.LOG);
     }
 
     /**
      * Opens a directory as the shorter form does.
      *
+     * @param syncing runs the writes and syncs, so that slow reads on {@code blocking} cannot delay them
      * @param allocator where buffers for what is read come from
      * @param rules {@link LogRules#LOG}, except in tests of the checkers
      */
@@ -111,13 +112,14 @@ public final class LogDirectory {
             Path path,
             MetaProperties identity,
             Executor blocking,
+            Executor syncing,
             ByteBufAllocator allocator,
             LogRules rules)
             throws IOException {
         if (!files.exists(path.resolve(MetaProperties.FILE))) {
             SmallFiles.createDirectories(files, path);
         }
-        LogDirectory directory = new LogDirectory(files, path, blocking, allocator, rules);
+        LogDirectory directory = new LogDirectory(files, path, blocking, syncing, allocator, rules);
         try {
             directory.load(identity);
         } catch (IOException | RuntimeException e) {
@@ -412,6 +414,11 @@ public final class LogDirectory {
     /** Whether no records should be appended that users can send again later. Does not block. */
     public boolean isShortOfSpace() {
         return space.isShort();
+    }
+
+    /** Whether so much waits to be written that leaders should slow their producers down. Does not block. */
+    public boolean isBehind() {
+        return flusher.isBehind();
     }
 
     /** Notices whether the disk gets anything done. To be called every second, by one thread at a time. Does not block. */

@@ -127,6 +127,11 @@ public final class Flusher {
         return queuedBytes.get() <= MOST_QUEUED_BYTES || idleSeconds == 0 && !isStalled();
     }
 
+    /** Whether so much waits to be written that leaders should slow their producers down. */
+    public boolean isBehind() {
+        return queuedBytes.get() > MOST_QUEUED_BYTES;
+    }
+
     /** Why the directory is fenced, or null. */
     public LogFailure failure() {
         return failure.get();
