@@ -2,7 +2,6 @@ package io.flotilla.broker;
 
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.request.ControllerForwarder;
 import io.flotilla.broker.request.Dispatcher;
@@ -32,7 +31,7 @@ final class ListenerComponent implements Component {
         HandlerTable table = parts.handlers();
         ControllerForwarder forwarder =
                 new ControllerForwarder(config.nodeId(), parts.leaders(), parts.peers(), environment.clock());
-        RequestLimits limits = RequestLimits.of(config.get(BrokerProperties.QUEUED_MAX_REQUEST_BYTES));
+        RequestLimits limits = RequestLimits.of(config.queuedRequestBytes());
         Dispatcher dispatcher = new Dispatcher(table, limits, forwarder, environment.clock(), parts.metrics());
         listeners = BoundListeners.bind(config, environment.network(), dispatcher, parts.peerLinks());
     }

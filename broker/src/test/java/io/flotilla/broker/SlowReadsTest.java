@@ -29,8 +29,8 @@ class SlowReadsTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
         }
-        BrokerConfig config = BrokerConfig.of(
-                Map.of("node.id", "1", "listeners", "PLAINTEXT://" + address, "log.dirs", "/data", "num.io.threads", "1"));
+        BrokerConfig config = BrokerConfig.of(Map.of(
+                "node.id", "1", "listeners", "PLAINTEXT://" + address, "log.dirs", "/data", "num.io.threads", "1"));
         Metrics metrics = new Metrics();
         RealEnvironment real = RealEnvironment.open(config, new MemoryFileSystem(), metrics);
         Broker broker = Broker.start(config, real.environment(), metrics, Rules.ALL, false, real::close);

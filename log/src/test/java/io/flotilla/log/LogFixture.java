@@ -86,7 +86,8 @@ public final class LogFixture {
     }
 
     public OpenResult tryOpen() throws IOException {
-        directory = LogDirectory.open(files, ROOT, IDENTITY, tasks.background, tasks.background, UnpooledByteBufAllocator.DEFAULT, rules);
+        directory = LogDirectory.open(
+                files, ROOT, IDENTITY, tasks.background, tasks.background, UnpooledByteBufAllocator.DEFAULT, rules);
         directory.setRedoBytes(redoBytes);
         directory.setRecheckMs(recheckMs);
         return checksInFull

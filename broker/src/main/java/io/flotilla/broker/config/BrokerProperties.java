@@ -103,8 +103,9 @@ public final class BrokerProperties {
     public static final Property<Integer> NUM_IO_THREADS = Property.integer("num.io.threads")
             .range(1, 256)
             .byDefault("16")
-            .doc("Threads for work that waits for a disk, such as fdatasync and reads of old data. Disks sync several"
-                    + " files at once, so more than Kafka's 8.");
+            .doc(
+                    "Threads that write and sync, and as many again for other disk work, such as reads of old data. Disks sync"
+                            + " several files at once, so more than Kafka's 8.");
 
     public static final Property<Integer> NUM_RECOVERY_THREADS = Property.integer("num.recovery.threads.per.data.dir")
             .range(1, 256)
@@ -168,7 +169,7 @@ public final class BrokerProperties {
             .reading("-1", null)
             .byDefault("268435456")
             .doc("Bytes of requests kept in memory until they are answered, as those with records are, over all"
-                    + " connections; while above it, nothing more is read."
+                    + " connections; while above it, nothing more is read. Unless set, at most a quarter of the heap's size."
                     + " Kafka's default is no limit.");
 
     public static final Property<Integer> FETCH_MAX_BYTES = Property.integer("fetch.max.bytes")
@@ -185,7 +186,8 @@ public final class BrokerProperties {
     public static final Property<Integer> MAX_CONNECTIONS = Property.integer("max.connections")
             .range(1, INT_MAX)
             .byDefault("10000")
-            .doc("Connections open at once; past it, new ones are closed, except those of other brokers."
+            .doc("Connections served at once; past it, up to 1024 new ones wait and further ones are closed."
+                    + " Those of other brokers are always served."
                     + " Kafka's default is no limit.");
 
     public static final Property<Integer> MAX_CONNECTIONS_PER_IP = Property.integer("max.connections.per.ip")

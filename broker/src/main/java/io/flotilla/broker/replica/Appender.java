@@ -25,12 +25,15 @@ final class Appender {
      *
      * @param indexes how many it takes; for records, how many there are
      * @param appendTime when the leader appended it if that is what counts, else {@link #NO_TIME}
+     * @param patient whether the deadline holds only while the partition is stalled. Kafka's timeout is for the followers of {@code
+     *     acks=all}; other producers may send any value, even 0
      */
-    private record Promise(int indexes, long appendTime) {}
+    private record Promise(int indexes, long appendTime, boolean patient) {}
 
     private final Replica replica;
     private final Shard shard;
     private final PartitionLog log;
+    private final Backlog backlog;
     private final ServingRules rules;
 
     /** Those who wait for an entry to be committed, by its last index. */
@@ -41,10 +44,11 @@ final class Appender {
     /** Made when the first one comes. */
     private Strangers strangers;
 
-    Appender(Replica replica, Shard shard, PartitionLog log, ServingRules rules) {
+    Appender(Replica replica, Shard shard, PartitionLog log, Backlog backlog, ServingRules rules) {
         this.replica = replica;
         this.shard = shard;
         this.log = log;
+        this.backlog = backlog;
         this.rules = rules;
     }
 
@@ -72,9 +76,10 @@ final class Appender {
             return;
         }
         int offsets = (int) view.offsetCount();
+        boolean patient = acks != Acks.ALL;
         if (view.hasProducerId()
                 && rules.checksSequences()
-                && !isNextInSequence(offsets, config, deadlineNanos, done)) {
+                && !isNextInSequence(offsets, patient, config, deadlineNanos, done)) {
             batch.release();
             return;
         }
@@ -90,12 +95,15 @@ final class Appender {
             appendTime = shard.clock().millis();
             view.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, appendTime);
         }
-        propose(EntryKind.RECORDS, new Promise(offsets, appendTime), batch, deadlineNanos, done);
+        if (commits.isEmpty()) {
+            backlog.progressed();
+        }
+        propose(EntryKind.RECORDS, new Promise(offsets, appendTime, patient), batch, deadlineNanos, done);
     }
 
     /** Checks the viewed batch of an idempotent producer; answers unless it is to be appended. */
     private boolean isNextInSequence(
-            int offsets, TopicConfig config, long deadlineNanos, Consumer<ProduceResult> done) {
+            int offsets, boolean patient, TopicConfig config, long deadlineNanos, Consumer<ProduceResult> done) {
         ProducerState.Check check = log.producers()
                 .check(view.producerId(), view.producerEpoch(), view.baseSequence(), view.lastSequence());
         if (check instanceof ProducerState.Check.Ok) {
@@ -119,7 +127,7 @@ final class Appender {
             long appendTime = config.logAppendTime() ? duplicate.timestamp() : NO_TIME;
             long lastIndex = log.indexOf(duplicate.lastOffset());
             boolean now = rules.mayAcknowledgeAgain(lastIndex, log.committedIndex());
-            awaitCommit(lastIndex, now, new Promise(offsets, appendTime), deadlineNanos, done);
+            awaitCommit(lastIndex, now, new Promise(offsets, appendTime, patient), deadlineNanos, done);
         } else if (check instanceof ProducerState.Check.OldDuplicate) {
             done.accept(ProduceResult.failed(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, null));
         } else if (check instanceof ProducerState.Check.OutOfOrder outOfOrder) {
@@ -140,7 +148,7 @@ final class Appender {
         long now = shard.clock().millis();
         ByteBuf entry =
                 RaftEntryBatch.buildLogStart(ReplicaStorage.HEAP, log.logEndOffset(), replica.term(), now, offset);
-        propose(EntryKind.CONTROL, new Promise(1, NO_TIME), entry, deadlineNanos, done);
+        propose(EntryKind.CONTROL, new Promise(1, NO_TIME, false), entry, deadlineNanos, done);
     }
 
     private void propose(
@@ -152,10 +160,6 @@ final class Appender {
             long lastIndex = accepted.entry().lastIndex();
             boolean now = rules.mayAcknowledge(lastIndex, log.committedIndex());
             awaitCommit(lastIndex, now, promise, deadlineNanos, done);
-        } else if (result instanceof ProposeResult.Full full) {
-            done.accept(ProduceResult.failed(
-                    ErrorCode.NOT_ENOUGH_REPLICAS,
-                    full.unsettledBytes() + " bytes wait for a majority of replicas, or for the leader's disk"));
         } else {
             done.accept(ProduceResult.failed(replica.unavailable(), null));
         }
@@ -181,6 +185,11 @@ final class Appender {
             @Override
             protected void failed(ErrorCode error) {
                 done.accept(ProduceResult.failed(error, null));
+            }
+
+            @Override
+            boolean mayExpire() {
+                return !promise.patient() || backlog.isStalled();
             }
         });
         shard.hasWaiters(replica);

@@ -22,6 +22,7 @@ import io.flotilla.raft.host.GroupListener;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.record.InvalidBatchException;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class Replica extends ReplicaView {
     private final Shard shard;
     private final PartitionLog log;
     private final List<ReplicaListener> listeners = new ArrayList<>();
+    private final Backlog backlog;
     private final Appender appender;
     private final RecordDeletion deletion;
     private final ServingRules rules;
@@ -73,7 +75,8 @@ public final class Replica extends ReplicaView {
         super(id, name, shard, directory);
         this.shard = shard;
         this.log = log;
-        this.appender = new Appender(this, shard, log, rules);
+        this.backlog = new Backlog(this, shard, log);
+        this.appender = new Appender(this, shard, log, backlog, rules);
         this.deletion = new RecordDeletion(this, log, appender, shard.clock());
         this.rules = rules;
         this.repair = new ReplicaRepair(this, log, peers, shard.logThrottle());
@@ -123,7 +126,8 @@ public final class Replica extends ReplicaView {
     /**
      * Appends one validated batch and reports when it is committed, or what prevented that. Ownership of the batch passes.
      *
-     * @param deadlineNanos when to answer REQUEST_TIMED_OUT; the batch may be committed all the same
+     * @param deadlineNanos when to answer REQUEST_TIMED_OUT; the batch may be committed all the same. Time in the {@link Backlog} does
+     *     not count, and for {@link Acks#MAJORITY} the deadline holds only while the partition is stalled
      */
     public void produce(ByteBuf batch, long deadlineNanos, Consumer<ProduceResult> done) {
         produce(batch, Acks.MAJORITY, deadlineNanos, done);
@@ -131,6 +135,30 @@ public final class Replica extends ReplicaView {
 
     /** Appends a batch as the shorter form does, and reports when the replicas that {@code acks} names hold it. */
     public void produce(ByteBuf batch, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        if (mustWait()) {
+            backlog.add(batch, waitedNanos -> produceNow(batch, acks, deadlineNanos + waitedNanos, done), done);
+        } else {
+            produceNow(batch, acks, deadlineNanos, done);
+        }
+    }
+
+    private boolean mustWait() {
+        return role == Role.LEADER && backlog.mustWait();
+    }
+
+    /** Recompresses only now, so that a waiting batch takes no more memory than its request. */
+    private void produceNow(ByteBuf received, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        ByteBuf batch;
+        try {
+            batch = Recompressor.toTopicCodec(received, this);
+        } catch (InvalidBatchException e) {
+            done.accept(ProduceResult.failed(ErrorCode.of(e.fault().kafkaCode()), e.getMessage()));
+            return;
+        } catch (OutOfMemoryError e) {
+            // Memory outside the heap is bounded, and clients retry this error.
+            done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage()));
+            return;
+        }
         appendOrRefuse(batch, true, acks, deadlineNanos, done);
     }
 
@@ -148,13 +176,20 @@ public final class Replica extends ReplicaView {
     @Override
     public CompletableFuture<Long> append(ByteBuf batch) {
         CompletableFuture<Long> appended = new CompletableFuture<>();
-        appendOrRefuse(batch, false, Acks.MAJORITY, NO_DEADLINE, result -> {
+        Consumer<ProduceResult> done = result -> {
             if (result.error() == ErrorCode.NONE) {
                 appended.complete(result.baseOffset());
             } else {
+                // A state machine's later batches build on this one.
+                backlog.failAll(result.error());
                 appended.completeExceptionally(new NotLeaderException(name + ": " + result.error()));
             }
-        });
+        };
+        if (mustWait()) {
+            backlog.add(batch, waitedNanos -> appendOrRefuse(batch, false, Acks.MAJORITY, NO_DEADLINE, done), done);
+        } else {
+            appendOrRefuse(batch, false, Acks.MAJORITY, NO_DEADLINE, done);
+        }
         return appended;
     }
 
@@ -227,7 +262,7 @@ public final class Replica extends ReplicaView {
 
     @Override
     public long logEndOffset() {
-        return log.logEndOffset();
+        return log.logEndOffset() + backlog.offsets();
     }
 
     /** The log itself, to look things up in: offsets by time, epochs, producers. */
@@ -260,9 +295,10 @@ public final class Replica extends ReplicaView {
 
     /** Ends waits that have taken too long; false when nobody waits any more. */
     boolean expireWaiters(long nowNanos) {
+        boolean backlogged = backlog.expire();
         appender.commits().expire(nowNanos);
         reads.expire(nowNanos);
-        return !appender.commits().isEmpty() || !reads.isEmpty();
+        return backlogged || !appender.commits().isEmpty() || !reads.isEmpty();
     }
 
     /** Stops taking part because of a broken invariant or a failed disk. */
@@ -349,6 +385,7 @@ public final class Replica extends ReplicaView {
     }
 
     private void endWaits(ErrorCode error) {
+        backlog.failAll(error);
         appender.commits().failAll(error);
         reads.failAll(error);
     }
@@ -399,6 +436,10 @@ public final class Replica extends ReplicaView {
             long firstIndex = log.firstIndex();
             log.committed(commitIndex);
             publishPositions();
+            if (role == Role.LEADER) {
+                backlog.progressed();
+                backlog.resume();
+            }
             appender.commits().advance(commitIndex);
             if (role == Role.LEADER && !leading && log.termAt(commitIndex) == term) {
                 LOG.info("{}: leader in term {} from offset {}", name, term, highWatermark);
@@ -441,6 +482,7 @@ public final class Replica extends ReplicaView {
         public void durable(long lastIndex, int lastTerm) {
             storage.durable(lastIndex);
             group.appended(lastIndex);
+            backlog.resume();
         }
 
         @Override

@@ -23,6 +23,11 @@ public final class Waiters {
         /** It will not be known here: leadership was lost ({@code NOT_LEADER_OR_FOLLOWER}), time ran out, replica stopped. */
         protected abstract void failed(ErrorCode error);
 
+        /** Asked once the deadline has passed: false keeps it waiting. */
+        boolean mayExpire() {
+            return true;
+        }
+
         /** Gives up; neither of the above will be called. Does nothing when the wait is over. */
         public final void cancel() {
             if (owner != null) {
@@ -66,7 +71,7 @@ public final class Waiters {
 
     /** Ends the waits whose time is over with {@code REQUEST_TIMED_OUT}. */
     void expire(long nowNanos) {
-        end(wait -> nowNanos - wait.deadlineNanos >= 0, ErrorCode.REQUEST_TIMED_OUT);
+        end(wait -> nowNanos - wait.deadlineNanos >= 0 && wait.mayExpire(), ErrorCode.REQUEST_TIMED_OUT);
     }
 
     /** Ends all waits there are at this moment. */

@@ -256,7 +256,10 @@ class ReplicaTest {
     @Test
     void aBatchNotCommittedInTimeTimesOutAndMayBeCommittedLater() {
         holdDisks();
-        CompletableFuture<ProduceResult> answer = cluster.send(leader, Batches.of("slow"));
+        CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
+        long deadline = cluster.loop.nanoTime() + 1_000_000_000L;
+        cluster.loop.execute(
+                () -> cluster.replica(leader).produce(Batches.of("slow"), Acks.ALL, deadline, answer::complete));
         cluster.await(answer::isDone);
         assertThat(answer.join().error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
         releaseDisks();

@@ -73,7 +73,13 @@ public final class LogDirectory {
     private StopNote stop;
     private volatile HardStateJournal journal;
 
-    private LogDirectory(FileSystem files, Path path, Executor blocking, Executor syncing, ByteBufAllocator allocator, LogRules rules)
+    private LogDirectory(
+            FileSystem files,
+            Path path,
+            Executor blocking,
+            Executor syncing,
+            ByteBufAllocator allocator,
+            LogRules rules)
             throws IOException {
         this.files = new OpenFiles(files, MOST_OPEN_FILES);
         this.path = path;

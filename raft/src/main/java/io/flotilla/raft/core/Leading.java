@@ -66,6 +66,10 @@ final class Leading {
         transfer.stop();
     }
 
+    boolean isFull() {
+        return unsettled.isFull();
+    }
+
     ProposeResult propose(EntryKind kind, int indexCount, int sizeInBytes) {
         if (transfer.isActive()) {
             return new ProposeResult.Transferring(transfer.target());

@@ -247,6 +247,11 @@ public final class RaftCore {
 
     // ---- the log
 
+    /** True if this replica leads and would answer a proposal of records with {@link ProposeResult.Full}. */
+    public boolean isFull() {
+        return replica.isLeader() && leading.isFull();
+    }
+
     /**
      * Proposes an entry of {@code indexCount} indexes. {@code kind} is {@link EntryKind#RECORDS} or, with one index,
      * {@link EntryKind#CONTROL}.

@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
@@ -9,6 +8,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Acks;
 import io.flotilla.broker.replica.ProduceResult;
+import io.flotilla.broker.replica.Recompressor;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -21,12 +21,9 @@ import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.BatchCheck;
-import io.flotilla.wire.record.BatchFault;
-import io.flotilla.wire.record.BatchLimits;
 import io.flotilla.wire.record.BatchValidator;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.InvalidBatchException;
-import io.flotilla.wire.record.Recompression;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TimestampType;
 import io.netty.buffer.ByteBuf;
@@ -111,7 +108,9 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         Replica replica = found.replica();
         ByteBuf batch;
         try {
-            batch = toStore(partition.records(), replica, VALIDATORS.get().isMisnumbered());
+            batch = VALIDATORS.get().isMisnumbered()
+                    ? Recompressor.renumber(partition.records(), replica)
+                    : partition.records().retainedSlice();
         } catch (InvalidBatchException e) {
             answers.set(
                     slot,
@@ -153,33 +152,6 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             batch.setMaxTimestamp(TimestampType.CREATE_TIME, validator.maxTimestamp());
         }
         return null;
-    }
-
-    /**
-     * The batch as the topic wants it compressed; the caller releases it.
-     *
-     * @throws InvalidBatchException if it does not decompress, or is too large then
-     */
-    private static ByteBuf toStore(ByteBuf records, Replica replica, boolean misnumbered) {
-        TopicConfig config = replica.config();
-        RecordBatch batch = new RecordBatch().wrap(records, records.readerIndex());
-        Compression wanted = config.compression() == null ? batch.compression() : config.compression();
-        if (batch.compressionId() == wanted.id() && !misnumbered) {
-            return records.retainedSlice();
-        }
-        BatchLimits limits = replica.limits();
-        int level = config.compression() == null ? wanted.defaultLevel() : config.compressionLevel();
-        ByteBuf stored =
-                Recompression.recompress(replica.allocator(), batch, wanted, level, Compression.MAX_BUFFERED_BYTES);
-        int size = stored.readableBytes();
-        if (size > limits.maxMessageBytes()) {
-            stored.release();
-            throw new InvalidBatchException(
-                    BatchFault.TOO_LARGE,
-                    "batch of %d bytes as %s, max.message.bytes is %d"
-                            .formatted(size, wanted, limits.maxMessageBytes()));
-        }
-        return stored;
     }
 
     @Override

@@ -329,6 +329,24 @@ class ProduceHandlerTest {
     }
 
     @Test
+    void theTimeoutDoesNotEndAcks0AndAcks1() {
+        for (int broker = 1; broker <= 3; broker++) {
+            cluster.broker(broker).holdDisk();
+        }
+        List<CompletableFuture<ProduceResponse>> answers = new ArrayList<>();
+        for (short acks = 0; acks <= 1; acks++) {
+            ProduceRequest.Builder request =
+                    request(topic(TOPIC, Batches.of("a"))).acks(acks).timeoutMs(0);
+            answers.add(client.ask(handler(leader), LATEST, request.build()));
+        }
+        cluster.loop.advance(5_000);
+        cluster.letCommit();
+        cluster.await(answers.get(1)::isDone);
+        assertThat(answers.get(0)).isCompletedWithValue(null);
+        assertError(only(answers.get(1).join()), ErrorCode.NONE);
+    }
+
+    @Test
     void whatIsNotCommittedInTimeTimesOut() {
         for (int broker = 1; broker <= 3; broker++) {
             cluster.broker(broker).holdDisk();

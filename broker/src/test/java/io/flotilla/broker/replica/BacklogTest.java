@@ -1,0 +1,161 @@
+package io.flotilla.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.testing.NoLeaks;
+import io.flotilla.wire.frame.ErrorCode;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A leader that is offered more than it may hold slows its producers down, and refuses them only when it cannot go on. */
+class BacklogTest {
+    private static final String MEBIBYTE = "x".repeat(1 << 20);
+
+    /** So many batches of a mebibyte fill a partition. */
+    private static final int FULL = 64;
+
+    private static final long TIMEOUT_MS = 1_000;
+
+    @Order(1)
+    @RegisterExtension
+    final NoLeaks noLeaks = new NoLeaks();
+
+    @Order(2)
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    private int leader;
+    private Replica replica;
+
+    @BeforeEach
+    void findLeader() {
+        leader = cluster.awaitLeader();
+        replica = cluster.replica(leader);
+    }
+
+    private void holdDisks() {
+        IntStream.rangeClosed(1, 3).forEach(broker -> cluster.broker(broker).holdDisk());
+    }
+
+    private CompletableFuture<ProduceResult> send(Replica to, ByteBuf batch, Acks acks) {
+        CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
+        long deadline = cluster.loop.nanoTime() + TIMEOUT_MS * 1_000_000;
+        cluster.loop.execute(() -> to.produce(batch, acks, deadline, answer::complete));
+        cluster.loop.run();
+        return answer;
+    }
+
+    private List<CompletableFuture<ProduceResult>> sendMebibytes(Replica to, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> send(to, Batches.of(MEBIBYTE), Acks.MAJORITY))
+                .toList();
+    }
+
+    private void assertStoredInOrder(List<CompletableFuture<ProduceResult>> answers, long firstOffset) {
+        cluster.await(() -> answers.stream().allMatch(CompletableFuture::isDone));
+        for (int i = 0; i < answers.size(); i++) {
+            ReplicaTest.assertStored(answers.get(i).join(), firstOffset + i);
+        }
+    }
+
+    @Test
+    void aBurstWaitsWithoutTimingOutAndIsStoredInOrder() {
+        holdDisks();
+        List<CompletableFuture<ProduceResult>> answers = new ArrayList<>(sendMebibytes(replica, FULL));
+        for (int sequence = 0; sequence < 40; sequence++) {
+            answers.add(send(replica, Batches.of(7, 0, sequence, "small"), Acks.ALL));
+        }
+        cluster.loop.advance(10 * TIMEOUT_MS);
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        assertThat(replica.log().logEndOffset()).isEqualTo(FULL);
+
+        cluster.letCommit();
+        answers.add(send(replica, Batches.of("later"), Acks.ALL));
+        assertStoredInOrder(answers, 0);
+    }
+
+    @Test
+    void aCoordinatorWaitsForTheLeadersDiskAndKnowsItsOffsets() {
+        cluster.broker(leader).holdDisk();
+        assertStoredInOrder(sendMebibytes(replica, FULL), 0);
+        List<CompletableFuture<Long>> appended = new ArrayList<>();
+        cluster.loop.execute(() -> {
+            appended.add(replica.append(Batches.of("a", "b")));
+            appended.add(replica.append(Batches.of("c")));
+        });
+        cluster.loop.advance(TIMEOUT_MS);
+        assertThat(appended).noneMatch(CompletableFuture::isDone);
+        assertThat(replica.logEndOffset()).isEqualTo(FULL + 3);
+
+        cluster.letCommit();
+        cluster.await(appended.get(1)::isDone);
+        assertThat(appended).map(CompletableFuture::join).containsExactly(FULL + 0L, FULL + 2L);
+    }
+
+    @Test
+    void aLeaderWithoutAMajorityEndsWhatWaits() {
+        cluster.cutOff(leader);
+        List<CompletableFuture<ProduceResult>> answers = sendMebibytes(replica, FULL + 2);
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        cluster.await(() -> !replica.isLeading());
+        assertThat(answers).map(answer -> answer.getNow(null).error()).containsOnly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(replica.logEndOffset()).isEqualTo(FULL);
+    }
+
+    @Test
+    void aStalledPartitionRefusesBatchesUntilItCommitsAgain() {
+        holdDisks();
+        List<CompletableFuture<ProduceResult>> answers = sendMebibytes(replica, FULL + 1);
+        cluster.loop.advance((Backlog.STALL_SECONDS - 1) * 1000);
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        cluster.loop.advance(2_000);
+        assertThat(answers.get(0).getNow(null).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(answers.get(FULL).getNow(null).error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        CompletableFuture<ProduceResult> next = send(replica, Batches.of("refused"), Acks.MAJORITY);
+        cluster.loop.advance(200);
+        assertThat(next.getNow(null).error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+        cluster.letCommit();
+        cluster.await(() -> replica.highWatermark() == FULL);
+        assertStoredInOrder(List.of(send(replica, Batches.of("stored"), Acks.MAJORITY)), FULL);
+    }
+
+    @Test
+    void anIdlePartitionIsNotStalled() {
+        cluster.loop.advance(2 * Backlog.STALL_SECONDS * 1000);
+        holdDisks();
+        CompletableFuture<ProduceResult> answer = send(replica, Batches.of("a"), Acks.MAJORITY);
+        cluster.loop.advance(10 * TIMEOUT_MS);
+        cluster.letCommit();
+        assertStoredInOrder(List.of(answer), 0);
+    }
+
+    @Test
+    void partitionsThatAreNotFullWaitForASlowDiskThatTheyShare() {
+        List<Replica> led = new ArrayList<>();
+        cluster.createTopic("many", 9);
+        for (int partition = 0; partition < 9; partition++) {
+            Replica one =
+                    cluster.broker(leader).replicas().get(new PartitionId(TestCluster.topicId("many"), partition));
+            if (one.isLeading()) {
+                led.add(one);
+            }
+        }
+        holdDisks();
+        sendMebibytes(led.get(0), 50);
+        sendMebibytes(led.get(1), 50);
+        List<CompletableFuture<ProduceResult>> answers = sendMebibytes(led.get(2), 30);
+        assertThat(led.get(2).log().logEndOffset()).isEqualTo(2 * FULL - 100);
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        // Writing all that to three disks in memory would not fit the heap.
+        IntStream.rangeClosed(1, 3).forEach(cluster::kill);
+    }
+}
