@@ -71,6 +71,7 @@ final class DirectoriesWorkload {
                     Path.of("/data" + i),
                     new MetaProperties("cluster", 1, new UUID(1, i)),
                     tasks.background,
+                    tasks.background,
                     UnpooledByteBufAllocator.DEFAULT,
                     LogRules.LOG);
             directories[i].setRedoBytes(redoBytes);
