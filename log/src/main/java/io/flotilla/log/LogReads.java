@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.segment.Selection.Content;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.SegmentIndex;
@@ -92,17 +93,17 @@ final class LogReads {
         if (fromIndex < log.firstIndex() || fromIndex > log.lastIndex() + 1) {
             return OUT_OF_RANGE;
         }
-        return read(new Wanted(fromIndex, lastIndex, maxBytes, true, true, false));
+        return read(new Wanted(fromIndex, lastIndex, maxBytes, true, Content.ENTRIES));
     }
 
     CompletableFuture<ReadResult> fetch(
-            long offset, long limitOffset, int maxBytes, boolean atLeastOne, boolean fromFile) {
+            long offset, long limitOffset, int maxBytes, boolean atLeastOne, Content content) {
         if (offset < log.logStartOffset() || offset > log.logEndOffset()) {
             return OUT_OF_RANGE;
         }
         // Of the last record, not what comes before the next one: that may be taken back while this waits for a file.
         long last = log.indexOf(Math.min(limitOffset, log.logEndOffset()) - 1);
-        return read(new Wanted(log.indexOf(offset), last, maxBytes, atLeastOne, false, fromFile));
+        return read(new Wanted(log.indexOf(offset), last, maxBytes, atLeastOne, content));
     }
 
     /** A read as it was asked for; what it says about indexes holds also after a truncation. */
@@ -111,8 +112,16 @@ final class LogReads {
             long lastIndex,
             int maxBytes,
             boolean atLeastOne,
-            boolean withRaftEntries,
-            boolean fromFile) {}
+            Content content) {
+        boolean withRaftEntries() {
+            return content == Content.ENTRIES;
+        }
+
+        /** Whether the bytes may stay in the file, to be sent from there. */
+        boolean fromFile() {
+            return content == Content.RECORDS;
+        }
+    }
 
     private CompletableFuture<ReadResult> read(Wanted wanted) {
         long fromIndex = wanted.fromIndex();
@@ -124,7 +133,7 @@ final class LogReads {
         Tail tail = log.tail();
         if (tail.covers(fromIndex)) {
             BatchSelection selection = new BatchSelection(
-                    new Selection(fromIndex, last, wanted.maxBytes(), wanted.atLeastOne(), wanted.withRaftEntries()));
+                    new Selection(fromIndex, last, wanted.maxBytes(), wanted.atLeastOne(), wanted.content()));
             tail.read(fromIndex, selection);
             return CompletableFuture.completedFuture(selection.toResult());
         }
@@ -146,8 +155,7 @@ final class LogReads {
                 wanted.fromIndex(),
                 last,
                 wanted.maxBytes(),
-                wanted.atLeastOne(),
-                wanted.withRaftEntries(),
+                wanted.atLeastOne(), wanted.content(),
                 state.termStarts().from(wanted.fromIndex()),
                 wanted.fromFile() ? checked.of(segment.baseOffset()) : FileRanges.NONE);
         boolean expectedCold = place != null && place.isCold();
@@ -164,6 +172,8 @@ final class LogReads {
                     if (wanted.fromFile() && isCopyOfWhatMayBeSent(range, request, read)) {
                         // The copy was for the check. A consumer that is slow to take it would keep it in memory.
                         readAgain(future, read.result(), wanted);
+                    } else if (read.result() instanceof ReadResult.Batches batches && hasOnlySkipped(batches, wanted, last)) {
+                        readAgain(future, batches, after(batches, wanted));
                     } else {
                         future.complete(read.result());
                     }
@@ -173,6 +183,17 @@ final class LogReads {
             });
         });
         return future;
+    }
+
+    /** Whether a read found nothing to send in its segment, and the range goes on. */
+    private static boolean hasOnlySkipped(ReadResult.Batches batches, Wanted wanted, long last) {
+        return !batches.bytes().isReadable() && batches.lastIndex() >= wanted.fromIndex() && batches.lastIndex() < last;
+    }
+
+    /** The same read, from the first offset that it has not passed. */
+    private Wanted after(ReadResult.Batches passed, Wanted wanted) {
+        long next = log.indexOf(log.offsetAfter(passed.lastIndex()));
+        return new Wanted(next, wanted.lastIndex(), wanted.maxBytes(), wanted.atLeastOne(), wanted.content());
     }
 
     private static long startOf(Segment segment, long offset, SequentialReads.Place place) {

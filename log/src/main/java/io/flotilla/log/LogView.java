@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.segment.Selection;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.Configuration;
@@ -179,22 +180,23 @@ public abstract class LogView {
     }
 
     /**
-     * Reads records for consumers: whole batches from the one that holds an offset, without Raft's entries.
+     * Reads records for the broker's own use: whole batches from the one that holds an offset, without Raft's entries.
      *
      * @param limitOffset read nothing that ends after the record before it: the high watermark
      * @param maxBytes stop before more than this
      * @param atLeastOne read one batch even if it is larger
      */
     public CompletableFuture<ReadResult> fetch(long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
-        return reads.fetch(offset, limitOffset, maxBytes, atLeastOne, false);
+        return reads.fetch(offset, limitOffset, maxBytes, atLeastOne, Selection.Content.BATCHES);
     }
 
     /**
-     * Reads records to be sent to a consumer: like {@link #fetch}, but where the file is known to be as it was written, the bytes
+     * Reads records to be sent to a consumer: like {@link #fetch}, but it skips empty batches, across segments, unless
+     * one ends at the limit. Where the file is known to be as it was written, the bytes
      * may be {@link io.flotilla.log.fs.FileBytes} that stay in it.
      */
     public CompletableFuture<ReadResult> fetchToSend(long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
-        return reads.fetch(offset, limitOffset, maxBytes, atLeastOne, true);
+        return reads.fetch(offset, limitOffset, maxBytes, atLeastOne, Selection.Content.RECORDS);
     }
 
     /**

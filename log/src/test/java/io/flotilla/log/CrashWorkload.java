@@ -391,13 +391,14 @@ final class CrashWorkload {
         long next = -1;
         while (cursor.next() == BatchCursor.Step.BATCH) {
             RecordBatch batch = cursor.batch();
-            assertThat(next < 0 ? batch.baseOffset() <= offset : batch.baseOffset() == next)
-                    .isTrue();
+            assertThat(batch.baseOffset()).isGreaterThanOrEqualTo(next);
+            assertThat(batch.lastOffset()).isGreaterThanOrEqualTo(offset);
+            assertThat(batch.recordCount() > 0 || batch.nextOffset() == limit).isTrue();
             records.addAll(KeyedModel.recordsOf(batch));
             next = batch.nextOffset();
         }
-        long end = next;
-        assertThat(end).isGreaterThan(offset).isEqualTo(fixture.log.offsetAfter(batches.lastIndex()));
+        long end = fixture.log.offsetAfter(batches.lastIndex());
+        assertThat(next).isGreaterThan(offset).isLessThanOrEqualTo(end);
         assertThat(records.stream().filter(record -> record.offset() >= offset))
                 .containsExactlyElementsOf(found.stream()
                         .flatMap(batch -> batch.records().stream())

@@ -239,6 +239,7 @@ final class PartitionReader {
             while (cursor.next() == BatchCursor.Step.BATCH) {
                 RecordBatch batch = cursor.batch();
                 oracle.fetched(partition, batch);
+                checkShape(batch, next, answer.highWatermark());
                 if (!batch.isControl()) {
                     Records.list(batch, 1 << 20).stream()
                             .filter(record -> record.offset() >= position)
@@ -252,6 +253,31 @@ final class PartitionReader {
             history.add(new Event.Polled(client.name(), partition, reads, next, answer.highWatermark()));
         }
         position = next;
+    }
+
+    /**
+     * Fails the run on a batch that Kafka would not send.
+     *
+     * @param next the offset after the batches before it in the response, at least the fetch offset
+     */
+    private void checkShape(RecordBatch batch, long next, long highWatermark) {
+        String problem = null;
+        if (batch.isRaftEntry()) {
+            problem = "a Raft entry";
+        } else if (batch.nextOffset() <= next) {
+            problem = "a batch that does not advance it";
+        } else if (batch.recordCount() == 0 && !isLast(batch)) {
+            problem = "an empty batch before another batch";
+        } else if (batch.recordCount() == 0 && batch.nextOffset() < highWatermark && next == position) {
+            problem = "only an empty batch, although the log goes on";
+        }
+        if (problem != null) {
+            client.world().fail(client.name() + " at " + position + " of " + partition + " got " + problem + ": " + batch, null);
+        }
+    }
+
+    private static boolean isLast(RecordBatch batch) {
+        return batch.position() + batch.sizeInBytes() == batch.buffer().writerIndex();
     }
 
     private void reset(int of) {

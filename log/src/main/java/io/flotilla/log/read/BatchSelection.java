@@ -1,5 +1,6 @@
 package io.flotilla.log.read;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.Places;
@@ -66,7 +67,7 @@ public final class BatchSelection {
                 if (damage != null) {
                     break;
                 }
-                if (selection.isWanted(batch)) {
+                if (selection.isWanted(batch, last)) {
                     runStart = runStart < 0 ? cursor.position() : runStart;
                 } else {
                     addRun(buffer, runStart, cursor.position());
@@ -94,6 +95,16 @@ public final class BatchSelection {
     private void addRun(ByteBuf buffer, int start, int end) {
         if (start >= 0) {
             slices.add(buffer.retainedSlice(start, end - start));
+        }
+    }
+
+    /** Copies what was taken into one buffer if it consists of many small slices. */
+    void defragment(ByteBufAllocator allocator) {
+        if (LogReader.isFragmented(slices.size(), bytes())) {
+            ByteBuf joined = allocator.directBuffer(bytes());
+            slices.forEach(joined::writeBytes);
+            release();
+            slices.add(joined);
         }
     }
 

@@ -51,6 +51,7 @@ final class CopiedRead {
                     return FileRead.damaged(range, position, problem);
                 }
             }
+            selection.defragment(allocator);
             whole = true;
         } finally {
             if (!whole) {

@@ -58,10 +58,13 @@ final class FileSelection {
                 break;
             }
             if (!selection.isBefore(last)) {
-                if (selection.isWanted(batch)) {
+                if (selection.isWanted(batch, last)) {
                     add(headers.position(), batch.sizeInBytes());
                 }
                 selection.pass(batch, next, last);
+            }
+            if (LogReader.isFragmented(count, selection.bytes())) {
+                return null;
             }
             places.pass(batch);
             next = last + 1;

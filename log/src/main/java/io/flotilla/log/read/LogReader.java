@@ -28,6 +28,7 @@ public final class LogReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final long UNKNOWN_OFFSET = -1;
+    private static final int MAX_SMALL_PARTS = 16;
 
     private final FileSystem files;
     private final PatchedFiles patched;
@@ -60,11 +61,11 @@ public final class LogReader {
             long lastIndex,
             int maxBytes,
             boolean atLeastOne,
-            boolean withRaftEntries,
+            Selection.Content content,
             List<TermStart> terms,
             FileRanges checked) {
         Selection selection() {
-            return new Selection(fromIndex, lastIndex, maxBytes, atLeastOne, withRaftEntries);
+            return new Selection(fromIndex, lastIndex, maxBytes, atLeastOne, content);
         }
 
         /** The same with nothing to be sent from the file. */
@@ -76,10 +77,15 @@ public final class LogReader {
                     lastIndex,
                     maxBytes,
                     atLeastOne,
-                    withRaftEntries,
+                    content,
                     terms,
                     FileRanges.NONE);
         }
+    }
+
+    /** Whether one copy costs less than sending so many parts one by one, as between the empty batches of a compacted segment. */
+    static boolean isFragmented(int parts, int bytes) {
+        return parts > MAX_SMALL_PARTS && bytes / parts < LEAST_SENT_BYTES;
     }
 
     /** Reads from one segment; the result may hold less than asked if the segment ends first. */

@@ -4,14 +4,26 @@ import io.flotilla.wire.record.RecordBatch;
 
 /**
  * Which batches a reader wants, and how far it has come: whole batches, from the one that holds an index up to another index,
- * with or without Raft's entries. Used once; not thread-safe.
+ * of the kinds that the reader gets. Used once; not thread-safe.
  */
 public final class Selection {
+    /** The kinds of batches that a reader gets. */
+    public enum Content {
+        /** Every entry as it is stored, for replication and repair. */
+        ENTRIES,
+        /** Every batch that takes offsets, empty or not, for readers inside the broker. */
+        BATCHES,
+        /**
+         * What Kafka sends a consumer: batches with records. An empty batch is included only if it ends the range, where nothing
+         * else would move the consumer to the end offset. Many clients fail on other empty batches.
+         */
+        RECORDS
+    }
     private final long fromIndex;
     private final long lastIndex;
     private final int maxBytes;
     private final boolean atLeastOne;
-    private final boolean withRaftEntries;
+    private final Content content;
 
     private int bytes;
     private long firstIndex;
@@ -24,12 +36,12 @@ public final class Selection {
      * @param maxBytes take no more than this
      * @param atLeastOne take one batch even if it is larger
      */
-    public Selection(long fromIndex, long lastIndex, int maxBytes, boolean atLeastOne, boolean withRaftEntries) {
+    public Selection(long fromIndex, long lastIndex, int maxBytes, boolean atLeastOne, Content content) {
         this.fromIndex = fromIndex;
         this.lastIndex = lastIndex;
         this.maxBytes = maxBytes;
         this.atLeastOne = atLeastOne;
-        this.withRaftEntries = withRaftEntries;
+        this.content = content;
         this.firstIndex = fromIndex;
         this.passedIndex = fromIndex - 1;
     }
@@ -49,7 +61,7 @@ public final class Selection {
         if (last > lastIndex) {
             return true;
         }
-        full = isWanted(batch) && !fits(batch);
+        full = isWanted(batch, last) && !fits(batch);
         return full;
     }
 
@@ -57,14 +69,18 @@ public final class Selection {
         return bytes + (long) batch.sizeInBytes() <= maxBytes || atLeastOne && bytes == 0;
     }
 
-    /** Whether a batch is to be taken, not stepped around. */
-    public boolean isWanted(RecordBatch batch) {
-        return withRaftEntries || !batch.isRaftEntry();
+    /** Whether a batch that ends at an index is to be taken, not stepped around. */
+    public boolean isWanted(RecordBatch batch, long last) {
+        return switch (content) {
+            case ENTRIES -> true;
+            case BATCHES -> !batch.isRaftEntry();
+            case RECORDS -> !batch.isRaftEntry() && (batch.recordCount() > 0 || last == lastIndex);
+        };
     }
 
     /** Passes a batch, taken or stepped around. */
     public void pass(RecordBatch batch, long first, long last) {
-        if (isWanted(batch)) {
+        if (isWanted(batch, last)) {
             firstIndex = bytes == 0 ? first : firstIndex;
             bytes += batch.sizeInBytes();
         }

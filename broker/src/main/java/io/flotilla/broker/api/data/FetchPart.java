@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.replica.Replica;
@@ -212,12 +213,15 @@ final class FetchPart {
         return CompletableFuture.completedFuture(new ReadResult.Batches(Unpooled.EMPTY_BUFFER, 1, 0, false));
     }
 
-    /** Takes what a read came to; returns the bytes of it. */
+    /**
+     * Takes what a read came to; returns the bytes of it. A lone empty batch counts as none, so the fetch waits for records before it
+     * sends that: clients that do not advance past one would otherwise fetch in a tight loop.
+     */
     int take(ReadResult result, Throwable failure) {
         if (result instanceof ReadResult.Batches batches) {
             records = batches.bytes();
             full = batches.full();
-            return records.readableBytes();
+            return records.readableBytes() > RecordBatch.HEADER_BYTES ? records.readableBytes() : 0;
         }
         if (result instanceof ReadResult.OutOfRange) {
             error = ErrorCode.OFFSET_OUT_OF_RANGE;

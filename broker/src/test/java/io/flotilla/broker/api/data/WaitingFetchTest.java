@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.EmptyBatch;
+import io.netty.buffer.Unpooled;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +29,19 @@ class WaitingFetchTest extends FetchFixture {
         assertThat(answer).isNotDone();
         cluster.produce(leader, Batches.of("a"));
         assertThat(records(only(answer))).containsExactly("0:a");
+    }
+
+    @Test
+    void aLoneEmptyBatchIsSentWhenTimeIsUp() {
+        ByteBuf empty = Unpooled.buffer();
+        EmptyBatch.write(empty, 0, 5, 0);
+        cluster.produce(leader, empty);
+        CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
+        cluster.loop.advance(499);
+        assertThat(answer).isNotDone();
+        cluster.loop.advance(1);
+        ByteBuf sent = only(answer).records();
+        assertThat(new RecordBatch().wrap(sent, sent.readerIndex()).nextOffset()).isEqualTo(5);
     }
 
     @Test
