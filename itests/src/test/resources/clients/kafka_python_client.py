@@ -36,7 +36,7 @@ def produce(bootstrap, topic, count, compression):
 def values(consumer, count):
     seen = []
     for message in consumer:
-        seen.append(message.value.decode())
+        seen.append("NULL" if message.value is None else message.value.decode())
         if len(seen) == count:
             break
     return seen

@@ -44,7 +44,7 @@ const commands = {
           if (left === 0) {
             return
           }
-          console.log(message.value.toString())
+          console.log(message.value === null ? 'NULL' : message.value.toString())
           await consumer.commitOffsets([{ topic, partition, offset: String(Number(message.offset) + 1) }])
           if (--left === 0) {
             consumer.pause([{ topic }])

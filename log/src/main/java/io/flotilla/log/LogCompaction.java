@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.compact.CompactionPlan;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.model.CompactionSettings;
@@ -26,8 +27,8 @@ public final class LogCompaction {
      *
      * @param cleanBytes of segments whose keys were all looked at
      * @param dirtyBytes of closed, committed segments with others
-     * @param oldestMs about when the oldest record came that no compaction has looked at, in milliseconds since the epoch, or
-     *     {@link RecordBatch#NO_TIMESTAMP} if there is none or that is not known
+     * @param oldestMs when the oldest record in those came, in milliseconds since the epoch; 0 if that is not known, and {@link
+     *     RecordBatch#NO_TIMESTAMP} if there is none
      */
     public record Backlog(long cleanBytes, long dirtyBytes, long oldestMs) {
         /** The share of the dirty bytes, 0 to 1. */
@@ -42,7 +43,8 @@ public final class LogCompaction {
     private final PendingSnapshots snapshots;
     private final Executor remover;
     private final List<Runnable> waiting = new ArrayList<>();
-    private Set<Segment> planned = Set.of();
+    private final TombstoneSchedule tombstones = new TombstoneSchedule();
+ private Set<Segment> planned = Set.of();
     private CompletableFuture<Boolean> swapping;
     private long swaps;
     /** The swap has come to the files, or is about to. */
@@ -68,33 +70,54 @@ public final class LogCompaction {
             if (state.endOffsetOf(i) <= state.compaction().cleanedTo()) {
                 clean += segment.size();
             } else {
-                if (dirty == 0) {
-                    oldest = segment.firstAppendMs() >= 0 ? segment.firstAppendMs() : segment.maxTimestamp();
-                }
+                oldest = dirty == 0 ? oldestMs(segment) : Math.min(oldest, oldestMs(segment));
                 dirty += segment.size();
             }
         }
         return new Backlog(clean, dirty, oldest);
     }
 
-    /** How many segments, from the first on, may be compacted: closed, committed, durable, and no longer in memory. */
+    /** A segment that was closed before the log was opened counts as long overdue. One copied from the leader is as old as its records. */
+    private static long oldestMs(Segment segment) {
+        long appendedMs = Math.max(0, segment.firstAppendMs());
+        return segment.firstTimestamp() >= 0 ? Math.min(appendedMs, segment.firstTimestamp()) : appendedMs;
+    }
+
+    /** When a compaction is due only to remove tombstones, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
+    public long tombstonesDueMs(long nowMs, long deleteRetentionMs) {
+        return cleanSegments() == 0 ? Long.MAX_VALUE : tombstones.dueMs(nowMs, deleteRetentionMs, lastCommittedOffset());
+    }
+
+    private long lastCommittedOffset() {
+        return log.offsetAfter(log.committedIndex()) - 1;
+    }
+
+    /** How many closed segments, from the first on, hold only records that a compaction has looked at. */
+    private int cleanSegments() {
+        LogState state = log.state();
+        int clean = 0;
+        while (clean + 1 < state.segments().size() && state.endOffsetOf(clean) <= state.compaction().cleanedTo()) {
+            clean++;
+        }
+        return clean;
+    }
+
+    /** How many segments, from the first on, may be compacted: closed, committed, durable, and old enough. */
     private int compactable(long nowMs, long minLagMs) {
         LogState state = log.state();
         long settled = Math.min(state.committedIndex(), log.disk().syncedIndex());
-        if (!log.tail().isEmpty()) {
-            settled = Math.min(settled, log.tail().firstIndex() - 1);
-        }
-        int end = 0;
+        int clean = cleanSegments();
+ int end = 0;
         while (end + 1 < state.segments().size()
                 && lastIndexOf(end) <= settled
-                && isOldEnough(state.segments().get(end), nowMs, minLagMs)) {
+                && (end < clean || isOldEnough(state.segments().get(end), nowMs, minLagMs))) {
             end++;
         }
         return end;
     }
 
     private static boolean isOldEnough(Segment segment, long nowMs, long minLagMs) {
-        return minLagMs == 0 || nowMs - segment.maxTimestamp() >= minLagMs;
+        return minLagMs == 0 || nowMs - segment.newestMs() >= minLagMs;
     }
 
     /**
@@ -108,27 +131,51 @@ public final class LogCompaction {
         if (log.isClosed() || swapping != null) {
             return null;
         }
-        LogState state = log.state();
         int end = listed(compactable(nowMs, settings.minLagMs()));
-        if (end == 0 || state.endOffsetOf(end - 1) <= state.compaction().cleanedTo()) {
+        return end <= cleanSegments() ? null : plan(end, settings, tombstonesBelow(everywhereIndex), nowMs);
+    }
+
+    /**
+     * Plans a compaction of the clean segments only, to remove the tombstones that are {@linkplain #tombstonesDueMs due}.
+     *
+     * @param everywhereIndex as for {@link #plan}
+     * @return null if another replica still needs them; they are due again later
+     */
+    public CompactionPlan planTombstoneRemoval(CompactionSettings settings, long everywhereIndex, long nowMs) {
+        long below = tombstonesBelow(everywhereIndex);
+        if (!tombstones.attempt(nowMs, below) || log.isClosed() || swapping != null) {
             return null;
         }
+        int end = listed(Math.min(cleanSegments(), compactable(nowMs, settings.minLagMs())));
+        return end == 0 ? null : plan(end, settings, below, nowMs);
+    }
+
+    private long tombstonesBelow(long everywhereIndex) {
+        long known = Math.max(log.firstIndex() - 1, Math.min(everywhereIndex, log.committedIndex()));
+        return store.rules().tombstonesBelow(log.offsetAfter(known));
+    }
+
+    private CompactionPlan plan(int end, CompactionSettings settings, long tombstonesBelow, long nowMs) {
+        LogState state = log.state();
+        // The tail would go on serving what compaction removes, and its file positions would be wrong after a swap.
+        log.tail().trim(lastIndexOf(end - 1), state.committedIndex(), 0);
         planned = new HashSet<>(state.segments().subList(0, end));
         List<CompactionPlan.Source> sources = new ArrayList<>();
         for (int i = 0; i < end; i++) {
-            sources.add(new CompactionPlan.Source(state.segments().get(i).state(), state.endOffsetOf(i)));
+            Segment segment = state.segments().get(i);
+            sources.add(new CompactionPlan.Source(segment.state(), state.endOffsetOf(i), segment.newestMs()));
         }
-        long known = Math.max(state.firstIndex() - 1, Math.min(everywhereIndex, state.committedIndex()));
+        
         return new CompactionPlan(
                 store.files().directory(),
                 sources,
                 state.compaction().cleanedTo(),
                 state.termStarts().from(state.firstIndex()),
                 state.producers().batchOffsets(),
-                store.rules().tombstonesBelow(state.raftEntries().offsetAfter(known)),
+                tombstonesBelow, lastCommittedOffset(),
                 nowMs,
                 settings.deleteRetentionMs(),
-                log.config().segmentBytes(),
+                log.config().segmentBytes(), settings.retentionMs(),
                 log.config().indexIntervalBytes(),
                 settings.keyMapBytes());
     }
@@ -219,10 +266,11 @@ public final class LogCompaction {
         return from;
     }
 
-    /** A compaction has looked at the keys of all records below an offset. */
-    public void cleaned(long offset) {
+    /** A compaction has ended. */
+    public void cleaned(Compactor.Progress.Done done) {
         if (log.isUsable()) {
-            log.state().cleaned(offset);
+            tombstones.compacted(done.nextTombstone());
+            log.state().cleaned(done.cleanedTo());
             snapshots.take(log.state(), List.of());
             snapshots.writeCommitted(log.state().committedIndex(), writer);
         }

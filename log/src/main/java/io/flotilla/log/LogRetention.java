@@ -52,6 +52,17 @@ public final class LogRetention {
         log.compaction().afterSwap(this::removeOldSegments);
     }
 
+    /**
+     * Closes the active segment if its first batch came this long ago. Retention deletes whole segments, so each new record would
+     * otherwise keep the expired ones before it.
+     */
+    public void rollIfOlderThan(long ageMs, long nowMs) {
+        if (log.isUsable() && log.state().isActiveOlderThan(ageMs, nowMs)) {
+            log.roll();
+            writer.kick();
+        }
+    }
+
     /** Lets go of whole segments below the log start offset. */
     void removeOldSegments() {
         if (!log.isUsable()) {

@@ -128,7 +128,7 @@ public abstract class LogView {
         for (int i = 0; i < state.segments().size(); i++) {
             Segment segment = state.segments().get(i);
             result.add(new SegmentInfo(
-                    segment.baseOffset(), state.endOffsetOf(i), segment.size(), segment.maxTimestamp()));
+                    segment.baseOffset(), state.endOffsetOf(i), segment.size(), segment.newestMs()));
         }
         return result;
     }

@@ -240,10 +240,7 @@ public final class PartitionLog extends LogView {
         removals.tick(nowMs);
         reads().tick(nowMs);
         state().active().begunBy(nowMs);
-        if (state().isActiveExpired(config, nowMs)) {
-            roll();
-            writer.kick();
-        }
+        retention.rollIfOlderThan(config.segmentMs(), nowMs);
         retention.forgetProducers(nowMs, config.producerIdExpirationMs());
         if (!appendedSinceTick) {
             tail.trim(disk().durableIndex(), state().committedIndex(), 0);

@@ -58,7 +58,7 @@ abstract class CompactedLog {
     CompactionPlan plan(long minLagMs, long everywhere) {
         return fixture.log
                 .compaction()
-                .plan(new CompactionSettings(minLagMs, RETENTION_MS, 1 << 20), everywhere, fixture.now);
+                .plan(new CompactionSettings(minLagMs, RETENTION_MS, -1, 1 << 20), everywhere, fixture.now);
     }
 
     void compact(long everywhere) throws IOException {
@@ -67,7 +67,7 @@ abstract class CompactedLog {
         try (Compactor compactor = new Compactor(fixture.disk, plan)) {
             for (Compactor.Progress next = compactor.step(1 << 20); ; next = compactor.step(1 << 20)) {
                 if (next instanceof Compactor.Progress.Done done) {
-                    fixture.log.compaction().cleaned(done.cleanedTo());
+                    fixture.log.compaction().cleaned(done);
                     fixture.tasks.runAll();
                     return;
                 } else if (next instanceof Compactor.Progress.Compacted compacted) {

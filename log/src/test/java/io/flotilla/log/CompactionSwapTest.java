@@ -51,7 +51,7 @@ class CompactionSwapTest extends CompactedLog {
                 fixture.openFreely();
                 assertThat(swapped).isCompletedWithValue(true);
             }
-            fixture.log.compaction().cleaned(((Compactor.Progress.Done) next).cleanedTo());
+            fixture.log.compaction().cleaned((Compactor.Progress.Done) next);
             fixture.tasks.runAll();
         }
         return hasWaited;

@@ -67,7 +67,7 @@ class CompactionThroughputTest {
         log.tick(1000);
         tasks.runAll();
         CompactionPlan plan =
-                log.compaction().plan(new CompactionSettings(0, 1000, 128 << 20), log.committedIndex(), 2000);
+                log.compaction().plan(new CompactionSettings(0, 1000, -1, 128 << 20), log.committedIndex(), 2000);
         long start = System.nanoTime();
         long before = log.sizeInBytes();
         try (Compactor compactor = new Compactor(log.compaction().files(), plan)) {

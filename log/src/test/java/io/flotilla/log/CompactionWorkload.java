@@ -139,7 +139,7 @@ final class CompactionWorkload {
 
     /** A whole compaction, with other work between its pieces. */
     void compact() throws IOException {
-        CompactionSettings settings = new CompactionSettings(0, DELETE_RETENTION_MS, keyMapBytes);
+        CompactionSettings settings = new CompactionSettings(0, DELETE_RETENTION_MS, -1, keyMapBytes);
         CompactionPlan plan = fixture.log.compaction().plan(settings, fixture.log.committedIndex(), fixture.now);
         fixture.tasks.runAll();
         if (plan == null) {
@@ -154,7 +154,7 @@ final class CompactionWorkload {
                     }
                     assertThat(fixture.await(swapped)).isTrue();
                 } else if (progress instanceof Compactor.Progress.Done done) {
-                    fixture.log.compaction().cleaned(done.cleanedTo());
+                    fixture.log.compaction().cleaned(done);
                     fixture.tasks.runAll();
                     return;
                 }

@@ -255,7 +255,7 @@ final class CrashWorkload {
     private void compact() throws IOException {
         if (compactor == null) {
             long keyMapBytes = random.nextInt(3) == 0 ? 240 : 1 << 20;
-            CompactionSettings settings = new CompactionSettings(0, DELETE_RETENTION_MS, keyMapBytes);
+            CompactionSettings settings = new CompactionSettings(0, DELETE_RETENTION_MS, -1, keyMapBytes);
             CompactionPlan plan = fixture.log.compaction().plan(settings, committed, fixture.now);
             if (plan != null) {
                 List<CompactionPlan.Source> segments = plan.segments();
@@ -277,7 +277,7 @@ final class CrashWorkload {
             if (progress instanceof Compactor.Progress.Compacted compacted) {
                 swapping = fixture.log.compaction().swap(compacted.segment());
             } else if (progress instanceof Compactor.Progress.Done done) {
-                fixture.log.compaction().cleaned(done.cleanedTo());
+                fixture.log.compaction().cleaned(done);
                 endCompaction();
             }
         } catch (NoSuchFileException | DamagedLogException | ShortageException e) {

@@ -1,5 +1,7 @@
 package io.flotilla.log;
 
+import io.flotilla.log.compact.KeptTombstone;
+import io.flotilla.log.compact.Compactor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -414,7 +416,7 @@ class RecoveryTest extends RecoveryFixture {
         assertThat(fixture.log.sizeInBytes()).isEqualTo(closedAt);
         fixture.log.committed(fixture.log.lastIndex());
         // Has a snapshot written.
-        fixture.log.compaction().cleaned(0);
+        fixture.log.compaction().cleaned(new Compactor.Progress.Done(0, KeptTombstone.NONE));
         fixture.tasks.runAll();
         fixture.kill();
         fixture.open();

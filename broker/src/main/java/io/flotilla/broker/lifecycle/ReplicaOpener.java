@@ -146,9 +146,10 @@ public final class ReplicaOpener {
 
     /** What a topic's configuration means for the log of one partition. */
     LogConfig logConfig(TopicConfig config, PartitionId id) {
-        // Only closed segments are compacted.
-        long segmentMs =
-                config.compact() ? Math.min(config.segmentMs(), config.maxCompactionLagMs()) : config.segmentMs();
+        // Only closed segments are compacted, and only once their newest record is min.compaction.lag.ms old.
+        long maxLagMs = config.maxCompactionLagMs();
+        long openMs = Math.max(maxLagMs - config.minCompactionLagMs(), Math.max(1, maxLagMs / 10));
+        long segmentMs = config.compact() ? Math.min(config.segmentMs(), openMs) : config.segmentMs();
         long jitter = Math.min(config.segmentJitterMs(), segmentMs - 1);
         long earlier = jitter == 0 ? 0 : Integer.toUnsignedLong(id.hashCode() * GOLDEN_RATIO) % (jitter + 1);
         boolean isMetadata = id.equals(PartitionId.METADATA);

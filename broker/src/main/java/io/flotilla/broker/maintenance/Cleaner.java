@@ -1,5 +1,8 @@
 package io.flotilla.broker.maintenance;
 
+import java.util.function.ToDoubleFunction;
+import java.util.Comparator;
+import java.util.Optional;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
@@ -22,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the partitions of topics with {@code cleanup.policy=compact} whose replicas are on this broker, leading or not, the dirtiest
- * first, a few at a time. A partition whose compaction fails is left alone for a while; it goes on serving. The cluster's
+ * Compacts the partitions of topics with {@code cleanup.policy=compact} whose replicas are on this broker, leading or not, a few at a time:
+ * first those past {@code max.compaction.lag.ms}, then the dirtiest, then those that only have expired tombstones.
+ * A partition whose compaction fails is left alone for a while; it goes on serving. The cluster's
  * metadata is not compacted by key. On one loop.
  */
 public final class Cleaner {
@@ -43,7 +47,16 @@ public final class Cleaner {
     public record Settings(int threads, long backoffMs, double bytesPerSecond, long keyMapBytes) {}
 
     /** A partition and what there is to compact of it. */
-    private record Candidate(Replica replica, LogCompaction.Backlog backlog) {}
+    private record Candidate(Replica replica, LogCompaction.Backlog backlog, long tombstonesDueMs) {
+        /** Milliseconds by which it has missed {@code max.compaction.lag.ms}; not positive if it has not. */
+        long overdueMs(long nowMs) {
+            return backlog.dirtyBytes() == 0 ? 0 : Math.max(0, nowMs - backlog.oldestMs()) - replica.config().maxCompactionLagMs();
+        }
+
+        boolean isDirty() {
+            return backlog.dirtyBytes() > 0 && backlog.dirtyRatio() >= replica.config().minDirtyRatio();
+        }
+    }
 
     private final EventLoop loop;
     private final Executor blocking;
@@ -96,7 +109,7 @@ public final class Cleaner {
         workers.forEach(PeriodicTask::stop);
     }
 
-    /** Compacts the dirtiest partition that is due; completes with the milliseconds to wait before the next one. */
+    /** Compacts the most urgent partition that is due; completes with the milliseconds to wait before the next one. */
     private CompletableFuture<Long> look() {
         long nowNanos = clock.nanoTime();
         leftAlone.values().removeIf(until -> nowNanos - until >= 0);
@@ -124,40 +137,36 @@ public final class Cleaner {
     }
 
     private Candidate candidate(Replica replica) {
-        long minLagMs = replica.config().minCompactionLagMs();
+        if (!replica.isServing()) {
+            return new Candidate(replica, new LogCompaction.Backlog(0, 0, RecordBatch.NO_TIMESTAMP), Long.MAX_VALUE);
+        }
+        LogCompaction log = replica.log().compaction();
+        long nowMs = clock.millis();
         return new Candidate(
                 replica,
-                replica.isServing()
-                        ? replica.log().compaction().backlog(clock.millis(), minLagMs)
-                        : new LogCompaction.Backlog(0, 0, RecordBatch.NO_TIMESTAMP));
+                log.backlog(nowMs, replica.config().minCompactionLagMs()),
+                log.tombstonesDueMs(nowMs, replica.config().deleteRetentionMs()));
     }
 
     private CompletableFuture<Long> choose(List<Candidate> candidates) {
-        Candidate dirtiest = null;
-        double most = 0;
-        for (Candidate candidate : candidates) {
-            double ratio = candidate.backlog().dirtyRatio();
-            most = Math.max(most, ratio);
-            boolean better = dirtiest == null || ratio > dirtiest.backlog().dirtyRatio();
-            if (isDue(candidate) && better) {
-                dirtiest = candidate;
-            }
+        long nowMs = clock.millis();
+        ToDoubleFunction<Candidate> ratio = candidate -> candidate.backlog().dirtyRatio();
+        dirtyPercent = Math.round(candidates.stream().mapToDouble(ratio).max().orElse(0) * PERCENT);
+        Optional<Candidate> due = candidates.stream()
+                .filter(candidate -> candidate.overdueMs(nowMs) > 0)
+                .max(Comparator.comparingLong(candidate -> candidate.overdueMs(nowMs)))
+                .or(() -> candidates.stream().filter(Candidate::isDirty).max(Comparator.comparingDouble(ratio)));
+        if (due.isPresent()) {
+            return compact(due.get().replica(), Compaction.Scope.ALL);
         }
-        dirtyPercent = Math.round(most * PERCENT);
-        return dirtiest == null ? CompletableFuture.completedFuture(settings.backoffMs()) : compact(dirtiest.replica());
+        return candidates.stream()
+                .filter(candidate -> candidate.tombstonesDueMs() <= nowMs)
+                .min(Comparator.comparingLong(Candidate::tombstonesDueMs))
+                .map(candidate -> compact(candidate.replica(), Compaction.Scope.TOMBSTONES))
+                .orElseGet(() -> CompletableFuture.completedFuture(settings.backoffMs()));
     }
 
-    private boolean isDue(Candidate candidate) {
-        LogCompaction.Backlog backlog = candidate.backlog();
-        long maxLagMs = candidate.replica().config().maxCompactionLagMs();
-        boolean overdue =
-                backlog.oldestMs() != RecordBatch.NO_TIMESTAMP && clock.millis() - backlog.oldestMs() > maxLagMs;
-        return backlog.dirtyBytes() > 0
-                && (overdue
-                        || backlog.dirtyRatio() >= candidate.replica().config().minDirtyRatio());
-    }
-
-    private CompletableFuture<Long> compact(Replica replica) {
+    private CompletableFuture<Long> compact(Replica replica, Compaction.Scope scope) {
         busy.add(replica.id());
         return new Compaction(
                         replica,
@@ -168,11 +177,11 @@ public final class Cleaner {
                         settings.keyMapBytes() / settings.threads(),
                         settings.bytesPerSecond() / settings.threads(),
                         metrics)
-                .run()
-                .handleAsync((outcome, failure) -> compacted(replica, outcome, failure), loop);
+                .run(scope)
+                .handleAsync((outcome, failure) -> compacted(replica, scope, outcome, failure), loop);
     }
 
-    private long compacted(Replica replica, Compaction.Outcome outcome, Throwable failure) {
+    private long compacted(Replica replica, Compaction.Scope scope, Compaction.Outcome outcome, Throwable failure) {
         busy.remove(replica.id());
         if (failure != null) {
             LOG.error(
@@ -186,6 +195,8 @@ public final class Cleaner {
         if (outcome == Compaction.Outcome.COMPACTED) {
             lastSeconds = clock.millis() / 1_000;
         }
-        return outcome == Compaction.Outcome.COMPACTED ? AT_ONCE_MS : settings.backoffMs();
+        // A log postpones tombstones that it cannot remove yet, so it is not chosen again at once.
+        boolean postponed = scope == Compaction.Scope.TOMBSTONES && outcome == Compaction.Outcome.NOTHING;
+        return outcome == Compaction.Outcome.COMPACTED || postponed ? AT_ONCE_MS : settings.backoffMs();
     }
 }

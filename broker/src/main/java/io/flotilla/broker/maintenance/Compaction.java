@@ -1,5 +1,8 @@
 package io.flotilla.broker.maintenance;
 
+import io.flotilla.log.LogCompaction;
+import io.flotilla.log.compact.Retention;
+import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metrics.Metrics;
@@ -36,6 +39,14 @@ public final class Compaction {
         NOTHING,
         /** The log went away, or was replaced, or there was a shortage: to be tried again in time. */
         GIVEN_UP
+    }
+
+    /** The segments that it rewrites. */
+    public enum Scope {
+        /** All that may be compacted. */
+        ALL,
+        /** The clean ones, to remove expired tombstones. */
+        TOMBSTONES
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
@@ -77,10 +88,10 @@ public final class Compaction {
     }
 
     /** Completes on any thread; fails with what the disk or the log's content objected. */
-    public CompletableFuture<Outcome> run() {
+    public CompletableFuture<Outcome> run(Scope scope) {
         CompletableFuture.supplyAsync(this::everywhere, replica.loop())
                 .thenCompose(Function.identity())
-                .thenApplyAsync(this::plan, replica.loop())
+                .thenApplyAsync(everywhereIndex -> plan(scope, everywhereIndex), replica.loop())
                 .thenAcceptAsync(this::begin, blocking)
                 .exceptionally(this::fail);
         return ended;
@@ -109,13 +120,17 @@ public final class Compaction {
                                         .reduce(here, Math::min));
     }
 
-    private CompactionPlan plan(long everywhereIndex) {
+    private CompactionPlan plan(Scope scope, long everywhereIndex) {
         if (!replica.isServing()) {
             return null;
         }
+        TopicConfig config = replica.config();
         CompactionSettings settings = new CompactionSettings(
-                replica.config().minCompactionLagMs(), replica.config().deleteRetentionMs(), keyMapBytes);
-        return replica.log().compaction().plan(settings, everywhereIndex, clock.millis());
+                config.minCompactionLagMs(), config.deleteRetentionMs(), config.delete() ? config.retentionMs() : Retention.UNLIMITED, keyMapBytes);
+        LogCompaction log = replica.log().compaction();
+        return scope == Scope.ALL
+                ? log.plan(settings, everywhereIndex, clock.millis())
+                : log.planTombstoneRemoval(settings, everywhereIndex, clock.millis());
     }
 
     private void begin(CompactionPlan plan) {
@@ -143,7 +158,7 @@ public final class Compaction {
         if (progress instanceof Progress.Compacted compacted) {
             pause(pauseMs, () -> swap(compacted.segment()));
         } else if (progress instanceof Progress.Done done) {
-            replica.loop().execute(() -> replica.log().compaction().cleaned(done.cleanedTo()));
+            replica.loop().execute(() -> replica.log().compaction().cleaned(done));
             LOG.info(
                     "{}: compacted up to offset {}: read {} bytes, wrote {}",
                     replica.name(),

@@ -1,5 +1,6 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
@@ -45,6 +46,15 @@ final class RecordDeletion {
             done.accept(ProduceResult.succeeded(-1, -1, replica.logStartOffset()));
         } else {
             appender.startLogAt(offset, deadlineNanos, done);
+        }
+    }
+
+    /** Closes the active segment once retention wants its first records gone. Every replica does this for its own segments. */
+    void rollExpired(long nowMs) {
+        TopicConfig config = replica.config();
+        long ageMs = config.retentionBytes() == 0 ? 0 : config.retentionMs();
+        if (config.delete() && ageMs != Retention.UNLIMITED) {
+            log.retention().rollIfOlderThan(ageMs, nowMs);
         }
     }
 

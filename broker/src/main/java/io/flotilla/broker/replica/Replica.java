@@ -293,6 +293,12 @@ public final class Replica extends ReplicaView {
         deletion.enforceRetention();
     }
 
+    /** Runs the log's periodic work; called every few seconds. */
+    void tick(long nowMs) {
+        log.tick(nowMs);
+        deletion.rollExpired(nowMs);
+    }
+
     /** Ends waits that have taken too long; false when nobody waits any more. */
     boolean expireWaiters(long nowNanos) {
         boolean backlogged = backlog.expire();

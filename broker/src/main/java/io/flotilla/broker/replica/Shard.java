@@ -183,7 +183,7 @@ public final class Shard {
             lastLogUpkeep = now;
             long millis = clock.millis();
             List<PartitionLog> logs = replicas.stream().map(Replica::log).toList();
-            logs.forEach(log -> log.tick(millis));
+            replicas.forEach(replica -> replica.tick(millis));
             producerLimit.enforce(logs, millis);
         }
     }

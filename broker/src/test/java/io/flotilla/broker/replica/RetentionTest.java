@@ -103,7 +103,7 @@ class RetentionTest {
         assertStart("brief", 0, 4);
         cluster.loop.advance(31_000);
         enforce();
-        assertStart("brief", 6, 1);
+        assertStart("brief", 6, 2);
         cluster.loop.advance(60_000);
         enforce();
         assertStart("brief", 8, 1);

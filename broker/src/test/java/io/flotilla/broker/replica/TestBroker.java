@@ -1,5 +1,6 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.maintenance.Cleaner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.ScarceMemory;
@@ -90,6 +91,7 @@ public final class TestBroker {
         this.links = links;
         this.random = new Random(seed);
         this.assignments = assignments;
+ files.setClock(loop::millis);
     }
 
     /** What blocks, as tasks of the loop; they can be held back as if the disk were slow. */
@@ -334,7 +336,13 @@ public final class TestBroker {
 
     /** Compacts a replica as far as it can be now. */
     public CompletableFuture<Compaction.Outcome> compact(Replica replica) {
-        return new Compaction(replica, loop, disk, loop, copies, 1 << 20, Double.MAX_VALUE, new Metrics()).run();
+        return new Compaction(replica, loop, disk, loop, copies, 1 << 20, Double.MAX_VALUE, new Metrics()).run(Compaction.Scope.ALL);
+    }
+
+    /** A cleaner with one thread; not started. */
+    public Cleaner cleaner(long backoffMs) {
+        Cleaner.Settings settings = new Cleaner.Settings(1, backoffMs, Double.MAX_VALUE, 1 << 20);
+        return new Cleaner(loop, disk, loop, replicas, copies, settings, new Metrics());
     }
 
     /** A scrub of what this broker leads; not begun. */

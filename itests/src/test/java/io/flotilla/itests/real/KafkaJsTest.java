@@ -74,7 +74,7 @@ final class KafkaJsTest {
         assertThat(node(clients, "offsets", "kafkajs-group").output().strip()).isEqualTo("0 0 10");
     }
 
-    private static Command.Result node(Clients clients, String... words) {
+    static Command.Result node(Clients clients, String... words) {
         return Command.of("node", "kafkajs_client.js", clients.bootstrap())
                 .and(words)
                 .in(HOME)

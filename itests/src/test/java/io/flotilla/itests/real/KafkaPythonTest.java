@@ -69,7 +69,7 @@ final class KafkaPythonTest {
         assertThat(second).containsExactly("value6", "value7", "value8", "value9");
     }
 
-    private static Command.Result python(Clients clients, String... words) {
+    static Command.Result python(Clients clients, String... words) {
         return Command.of(PYTHON, script(), clients.bootstrap())
                 .and(words)
                 .run()

@@ -21,6 +21,8 @@ import java.util.function.Predicate;
  */
 final class BatchCleaner {
 
+    private static final long NO_TOMBSTONE = Long.MAX_VALUE;
+
     private final CompactionPlan plan;
     private final KeyOffsets keys;
     private final long[] remembered;
@@ -29,7 +31,10 @@ final class BatchCleaner {
 
     private final RecordCursor cursor = new RecordCursor();
     private final BitSet kept = new BitSet();
-    private boolean keepsTombstones;
+    /** Offset of the first tombstone that stays in the batch at hand, or {@link #NO_TOMBSTONE}. */
+    private long firstTombstone;
+
+    private KeptTombstone nextTombstone = KeptTombstone.NONE;
     private int unreadableBatches;
 
     BatchCleaner(CompactionPlan plan, KeyOffsets keys, long mapEnd) {
@@ -53,7 +58,12 @@ final class BatchCleaner {
         try {
             body = decompress(batch);
             int records = choose(batch, body);
-            boolean setsHorizon = keepsTombstones && isMetFirst(batch) && batch.lastOffset() < mapEnd;
+            boolean keepsTombstones = firstTombstone != NO_TOMBSTONE && batch.lastOffset() < mapEnd;
+            boolean setsHorizon = keepsTombstones && isMetFirst(batch);
+            long expiresMs = setsHorizon ? plan.deleteHorizon() : batch.deleteHorizon();
+            if (keepsTombstones && expiresMs < nextTombstone.horizonMs()) {
+                nextTombstone = new KeptTombstone(firstTombstone, expiresMs);
+            }
             if (kept.isEmpty()) {
                 return removeUnlessRemembered(batch, target);
             }
@@ -74,6 +84,11 @@ final class BatchCleaner {
                 body.release();
             }
         }
+    }
+
+    /** Of the tombstones kept so far, the one that expires first. */
+    KeptTombstone nextTombstone() {
+        return nextTombstone;
     }
 
     /** Batches that could not be opened. */
@@ -115,14 +130,14 @@ final class BatchCleaner {
 
     private int choose(RecordBatch batch, ByteBuf body) {
         kept.clear();
-        keepsTombstones = false;
-        boolean mayDropTombstones = !isMetFirst(batch)
-                && plan.nowMs() >= batch.deleteHorizon()
-                && batch.lastOffset() < plan.tombstonesBelow();
+        firstTombstone = NO_TOMBSTONE;
+        boolean expired = !isMetFirst(batch) && plan.nowMs() >= batch.deleteHorizon();
         forEach(batch, body, cursor, record -> {
-            if (stays(record, mayDropTombstones)) {
+            if (stays(record, expired)) {
                 kept.set(record.index());
-                keepsTombstones |= !record.hasValue();
+                if (!record.hasValue()) {
+                    firstTombstone = Math.min(firstTombstone, record.offset());
+                }
             }
             return true;
         });
@@ -137,14 +152,14 @@ final class BatchCleaner {
         return !batch.hasDeleteHorizon() || batch.lastOffset() >= plan.firstDirtyOffset();
     }
 
-    private boolean stays(RecordCursor record, boolean mayDropTombstones) {
-        if (record.offset() >= mapEnd) {
+    private boolean stays(RecordCursor record, boolean expired) {
+ if (record.offset() >= mapEnd || record.offset() == plan.lastOffset()) {
             return true;
         }
         if (!record.hasKey() || keys.get(record.key()) > record.offset()) {
             return false;
         }
-        return record.hasValue() || !mayDropTombstones;
+        return record.hasValue() || !expired || record.offset() >= plan.tombstonesBelow();
     }
 
     private boolean removeUnlessRemembered(RecordBatch batch, CompactedFile target) throws IOException {

@@ -16,9 +16,11 @@ import java.util.List;
  * @param producerBatches base offsets of the batches by which the log tells repeated batches: their headers stay
  * @param tombstonesBelow a tombstone at or above this offset stays, for another replica may not have it yet, or still have what it
  *     deletes
+ * @param lastOffset of the log's last committed record. It stays, as it would in Kafka's active segment: some clients fail on a log that ends with an empty batch
  * @param nowMs the present time: tombstones whose time has come go
  * @param deleteRetentionMs how long after this compaction the tombstones that it meets first stay at least
  * @param segmentBytes neighbours are merged into segments no larger than this
+ * @param retentionMs if segments are also deleted by age, that age, else -1
  * @param indexIntervalBytes one index entry about every so many bytes
  * @param keyMapBytes memory for the keys; what does not fit is for the next compaction
  */
@@ -28,15 +30,26 @@ public record CompactionPlan(
         long firstDirtyOffset,
         List<TermStart> terms,
         long[] producerBatches,
-        long tombstonesBelow,
-        long nowMs,
+        long tombstonesBelow, long lastOffset, long nowMs,
         long deleteRetentionMs,
-        int segmentBytes,
+        int segmentBytes, long retentionMs,
         int indexIntervalBytes,
         long keyMapBytes) {
 
-    /** A segment to be compacted, with the offset after its last record. */
-    public record Source(SegmentState state, long endOffset) {}
+    /** A segment to be compacted, with the offset after its last record and the time that its age counts from. */
+    public record Source(SegmentState state, long endOffset, long newestMs) {}
+
+    /** A period of {@link #periodOf} that goes with any other. */
+    static final long ANY_PERIOD = -1;
+
+    private static final long PERIODS_PER_RETENTION = 10;
+
+    /** Only segments of one period are merged: a merged segment expires with its newest record, and would keep older ones forever. */
+    long periodOf(Source segment) {
+        return retentionMs < 0 || segment.newestMs() == CompactedFile.LONG_AGO
+                ? ANY_PERIOD
+                : segment.newestMs() / Math.max(1, retentionMs / PERIODS_PER_RETENTION);
+    }
 
     /** When tombstones that this compaction meets first may go. */
     long deleteHorizon() {

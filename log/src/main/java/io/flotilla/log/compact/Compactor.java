@@ -34,8 +34,13 @@ public final class Compactor implements Closeable {
         /** A segment is to be swapped in; go on when it has taken effect. */
         record Compacted(CompactedSegment segment) implements Progress {}
 
-        /** Done. @param cleanedTo the keys of all records below this offset have been looked at */
-        record Done(long cleanedTo) implements Progress {}
+        /**
+         * Done.
+         *
+         * @param cleanedTo the keys of all records below this offset have been looked at
+         * @param nextTombstone the tombstone below it that expires first
+         */
+        record Done(long cleanedTo, KeptTombstone nextTombstone) implements Progress {}
     }
 
     private static final Progress GOING = new Progress.Going();
@@ -114,7 +119,7 @@ public final class Compactor implements Closeable {
                 return finished;
             }
         }
-        return new Progress.Done(mapEnd);
+        return new Progress.Done(mapEnd, cleaner.nextTombstone());
     }
 
     // ---- the keys
@@ -184,12 +189,15 @@ public final class Compactor implements Closeable {
     private void makeGroups() {
         List<CompactionPlan.Source> open = null;
         long size = 0;
+ long openPeriod = CompactionPlan.ANY_PERIOD;
         for (CompactionPlan.Source segment : plan.segments()) {
             if (segment.state().baseOffset() >= mapEnd) {
                 return;
             }
             size += segment.state().size();
-            boolean fits = open != null
+            long period = plan.periodOf(segment);
+            boolean anyPeriod = period == CompactionPlan.ANY_PERIOD;
+            boolean fits = open != null && (anyPeriod || openPeriod == CompactionPlan.ANY_PERIOD || period == openPeriod)
                     && size <= plan.segmentBytes()
                     && segment.endOffset() - open.get(0).state().baseOffset() <= Integer.MAX_VALUE;
             if (!fits) {
@@ -198,6 +206,9 @@ public final class Compactor implements Closeable {
                 size = segment.state().size();
             }
             open.add(segment);
+            if (!fits || !anyPeriod) {
+                openPeriod = period;
+            }
         }
     }
 

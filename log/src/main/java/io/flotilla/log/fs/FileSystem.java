@@ -41,6 +41,9 @@ public interface FileSystem {
      */
     boolean exists(Path path) throws IOException;
 
+    /** When a file was last written, in milliseconds since the epoch. */
+    long lastModifiedMs(Path file) throws IOException;
+
     /** Creates a directory and its missing parents; no error when it exists. */
     void createDirectories(Path directory) throws IOException;
 

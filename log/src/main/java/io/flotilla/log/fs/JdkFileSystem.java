@@ -120,6 +120,11 @@ public final class JdkFileSystem implements FileSystem {
     }
 
     @Override
+    public long lastModifiedMs(Path file) throws IOException {
+        return Files.getLastModifiedTime(file).toMillis();
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         try {
             Files.createDirectories(directory);

@@ -30,6 +30,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     }
 
     @Override
+    public long lastModifiedMs(Path file) throws IOException {
+        return files.lastModifiedMs(file);
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         files.createDirectories(directory);
     }

@@ -395,6 +395,7 @@ public final class Recovery {
         // What a killed process wrote may stand in the system's cache only.
         last.sync();
         restoreAge(last);
+ restoreAppendTimes();
         for (Segment segment : closed) {
             logFiles.writeIndexes(segment);
         }
@@ -418,6 +419,17 @@ public final class Recovery {
                     .maxTimestamp();
             if (time != RecordBatch.NO_TIMESTAMP) {
                 state.active().begun(Math.min(time, nowMs));
+            }
+        }
+    }
+
+    /** Segments without timestamps age from their file's modification time, as in Kafka. */
+    private void restoreAppendTimes() throws IOException {
+        for (Segment segment : state.segments()) {
+            if (segment.maxTimestamp() < 0 && segment.size() > 0) {
+                long modifiedMs = Math.min(nowMs, files.lastModifiedMs(SegmentFiles.log(directory, segment.baseOffset())));
+                segment.appendedAt(modifiedMs);
+                segment.begunBy(modifiedMs);
             }
         }
     }

@@ -154,10 +154,10 @@ public final class LogState {
         return active.firstTimestamp() >= 0 && batch.maxTimestamp() - active.firstTimestamp() >= config.segmentMs();
     }
 
-    /** Whether the active segment is old enough to be closed. */
-    public boolean isActiveExpired(LogConfig config, long nowMs) {
+    /** Whether the active segment has records, and its first batch came at least this long ago. */
+    public boolean isActiveOlderThan(long ageMs, long nowMs) {
         Segment active = active();
-        return endOffset > active.baseOffset() && nowMs - active.firstAppendMs() >= config.segmentMs();
+        return endOffset > active.baseOffset() && nowMs - active.firstAppendMs() >= ageMs;
     }
 
     /**
@@ -246,6 +246,9 @@ public final class LogState {
         producers.append(batch, lastIndex, committedIndex, nowMs);
         active.appendRecords(
                 batch.sizeInBytes(), batch.lastOffset(), batch.latestTimestamp(), config.indexIntervalBytes(), nowMs);
+        if (batch.recordCount() > 0) {
+            active.appendedAt(nowMs);
+        }
         if (batch.isCompacted()) {
             altered(endOffset);
         }
@@ -268,7 +271,9 @@ public final class LogState {
      * @param to position after the last; another segment stands there
      */
     public void compacted(int from, int to, SegmentState state) {
-        segments.replaceClosed(from, to, new Segment(state));
+        Segment merged = new Segment(state);
+        merged.appendedAt(segments.subList(from, to).stream().mapToLong(Segment::newestMs).max().orElseThrow());
+        segments.replaceClosed(from, to, merged);
         altered(endOffsetOf(from));
     }
 

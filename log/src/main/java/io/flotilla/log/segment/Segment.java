@@ -15,6 +15,8 @@ public final class Segment {
 
     private long maxTimestamp;
     private long maxTimestampOffset;
+    /** When records last came, in milliseconds; 0 if none did, and the far future while that is unknown. */
+    private long lastAppendMs;
     /** Null once nothing can change any more and the index files hold the same. */
     private SegmentIndex index;
 
@@ -32,6 +34,7 @@ public final class Segment {
         this.baseOffset = state.baseOffset();
         this.baseIndex = state.baseIndex();
         this.size = state.size();
+ this.lastAppendMs = Long.MAX_VALUE;
         this.maxTimestamp = state.maxTimestamp();
         this.maxTimestampOffset = state.maxTimestampOffset();
     }
@@ -59,6 +62,16 @@ public final class Segment {
     /** Largest record timestamp, or -1 without records. */
     public long maxTimestamp() {
         return maxTimestamp;
+    }
+
+    /** The time that its age counts from: the largest timestamp, or without any from 1970 on, when records last came. */
+    public long newestMs() {
+        return maxTimestamp >= 0 ? maxTimestamp : lastAppendMs;
+    }
+
+    /** Records last came at this time. */
+    public void appendedAt(long millis) {
+        lastAppendMs = millis;
     }
 
     /** Last offset of the first batch that has the largest timestamp. */

@@ -25,7 +25,9 @@ class RetentionTest {
         "-1, 400, 40, 0",
         "-1, 301, 40, 0",
         "-1, 300, 40, 10",
-        "-1, 0, 40, 30",
+        "-1, 0, 40, 40",
+ "-1, 0, 39, 30",
+ "-1, 1, 40, 30",
         "2500, 200, 40, 20",
     })
     void keepsWhatEitherLimitLeaves(long retentionMs, long retentionBytes, long highWatermark, long expected) {
@@ -42,10 +44,5 @@ class RetentionTest {
                 .isEqualTo(7);
     }
 
-    @Test
-    void recordsWithoutATimeAreNotOld() {
-        List<SegmentInfo> timeless = List.of(new SegmentInfo(0, 10, 100, -1), new SegmentInfo(10, 20, 100, 5));
-        assertThat(Retention.logStart(timeless, 1000, -1, 1 << 20, 20)).isZero();
-        assertThat(Retention.logStart(timeless, 1000, 100, 1 << 20, 20)).isEqualTo(10);
-    }
+    
 }

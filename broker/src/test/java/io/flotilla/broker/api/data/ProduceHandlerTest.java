@@ -288,7 +288,7 @@ class ProduceHandlerTest {
         new RecordBatch().wrap(batch, 0).setMaxTimestamp(TimestampType.CREATE_TIME, Batches.TIMESTAMP + 50);
         assertError(only(produce(leader, LATEST, request(topic(TOPIC, batch)))), ErrorCode.NONE);
         assertThat(cluster.replica(leader).log().segments())
-                .extracting(SegmentInfo::maxTimestamp)
+                .extracting(SegmentInfo::newestMs)
                 .containsExactly(Batches.TIMESTAMP + 2);
     }
 

@@ -49,6 +49,8 @@ final class MemoryFile {
     private Content durable = new Content();
     private final List<Change> pending = new ArrayList<>();
 
+    long modifiedMs = Long.MAX_VALUE;
+
     long size() {
         return visible.size;
     }

@@ -1,5 +1,6 @@
 package io.flotilla.log.fs.memory;
 
+import java.util.function.LongSupplier;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.NoSpaceException;
@@ -92,6 +93,7 @@ public final class MemoryFileSystem implements FileSystem {
     private final TreeSet<Path> locks = new TreeSet<>();
     private Faults faults = Faults.none();
     private long capacity = Long.MAX_VALUE;
+    private LongSupplier clock = () -> Long.MAX_VALUE;
     /** Counts power losses and crashes: handles and locks of an earlier life are void. */
     private int life;
 
@@ -100,6 +102,11 @@ public final class MemoryFileSystem implements FileSystem {
     /** Makes operations fail from now on. */
     public synchronized void setFaults(Faults newFaults) {
         faults = newFaults;
+    }
+
+    /** Stamps writes with this clock's milliseconds. Without one, every file seems to have been written in the far future. */
+    public synchronized void setClock(LongSupplier millis) {
+        clock = millis;
     }
 
     /** Limits the bytes of all files. */
@@ -191,6 +198,11 @@ public final class MemoryFileSystem implements FileSystem {
         } catch (NoSuchFileException e) {
             return false;
         }
+    }
+
+    @Override
+    public synchronized long lastModifiedMs(Path file) throws IOException {
+        return file(file).modifiedMs;
     }
 
     @Override
@@ -367,6 +379,7 @@ public final class MemoryFileSystem implements FileSystem {
                     all.put(sources[i]);
                 }
                 file.write(all.array(), position);
+ file.modifiedMs = clock.getAsLong();
             }
         }
 
