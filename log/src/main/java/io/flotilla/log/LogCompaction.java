@@ -1,7 +1,7 @@
 package io.flotilla.log;
 
-import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.compact.CompactionPlan;
+import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.segment.CompactedSegment;
@@ -44,7 +44,7 @@ public final class LogCompaction {
     private final Executor remover;
     private final List<Runnable> waiting = new ArrayList<>();
     private final TombstoneSchedule tombstones = new TombstoneSchedule();
- private Set<Segment> planned = Set.of();
+    private Set<Segment> planned = Set.of();
     private CompletableFuture<Boolean> swapping;
     private long swaps;
     /** The swap has come to the files, or is about to. */
@@ -85,7 +85,9 @@ public final class LogCompaction {
 
     /** When a compaction is due only to remove tombstones, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
     public long tombstonesDueMs(long nowMs, long deleteRetentionMs) {
-        return cleanSegments() == 0 ? Long.MAX_VALUE : tombstones.dueMs(nowMs, deleteRetentionMs, lastCommittedOffset());
+        return cleanSegments() == 0
+                ? Long.MAX_VALUE
+                : tombstones.dueMs(nowMs, deleteRetentionMs, lastCommittedOffset());
     }
 
     private long lastCommittedOffset() {
@@ -96,7 +98,8 @@ public final class LogCompaction {
     private int cleanSegments() {
         LogState state = log.state();
         int clean = 0;
-        while (clean + 1 < state.segments().size() && state.endOffsetOf(clean) <= state.compaction().cleanedTo()) {
+        while (clean + 1 < state.segments().size()
+                && state.endOffsetOf(clean) <= state.compaction().cleanedTo()) {
             clean++;
         }
         return clean;
@@ -107,7 +110,7 @@ public final class LogCompaction {
         LogState state = log.state();
         long settled = Math.min(state.committedIndex(), log.disk().syncedIndex());
         int clean = cleanSegments();
- int end = 0;
+        int end = 0;
         while (end + 1 < state.segments().size()
                 && lastIndexOf(end) <= settled
                 && (end < clean || isOldEnough(state.segments().get(end), nowMs, minLagMs))) {
@@ -165,17 +168,19 @@ public final class LogCompaction {
             Segment segment = state.segments().get(i);
             sources.add(new CompactionPlan.Source(segment.state(), state.endOffsetOf(i), segment.newestMs()));
         }
-        
+
         return new CompactionPlan(
                 store.files().directory(),
                 sources,
                 state.compaction().cleanedTo(),
                 state.termStarts().from(state.firstIndex()),
                 state.producers().batchOffsets(),
-                tombstonesBelow, lastCommittedOffset(),
+                tombstonesBelow,
+                lastCommittedOffset(),
                 nowMs,
                 settings.deleteRetentionMs(),
-                log.config().segmentBytes(), settings.retentionMs(),
+                log.config().segmentBytes(),
+                settings.retentionMs(),
                 log.config().indexIntervalBytes(),
                 settings.keyMapBytes());
     }

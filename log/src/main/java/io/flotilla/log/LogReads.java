@@ -1,6 +1,5 @@
 package io.flotilla.log;
 
-import io.flotilla.log.segment.Selection.Content;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.SegmentIndex;
@@ -18,6 +17,7 @@ import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.Selection;
+import io.flotilla.log.segment.Selection.Content;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -107,12 +107,7 @@ final class LogReads {
     }
 
     /** A read as it was asked for; what it says about indexes holds also after a truncation. */
-    private record Wanted(
-            long fromIndex,
-            long lastIndex,
-            int maxBytes,
-            boolean atLeastOne,
-            Content content) {
+    private record Wanted(long fromIndex, long lastIndex, int maxBytes, boolean atLeastOne, Content content) {
         boolean withRaftEntries() {
             return content == Content.ENTRIES;
         }
@@ -155,7 +150,8 @@ final class LogReads {
                 wanted.fromIndex(),
                 last,
                 wanted.maxBytes(),
-                wanted.atLeastOne(), wanted.content(),
+                wanted.atLeastOne(),
+                wanted.content(),
                 state.termStarts().from(wanted.fromIndex()),
                 wanted.fromFile() ? checked.of(segment.baseOffset()) : FileRanges.NONE);
         boolean expectedCold = place != null && place.isCold();
@@ -172,7 +168,8 @@ final class LogReads {
                     if (wanted.fromFile() && isCopyOfWhatMayBeSent(range, request, read)) {
                         // The copy was for the check. A consumer that is slow to take it would keep it in memory.
                         readAgain(future, read.result(), wanted);
-                    } else if (read.result() instanceof ReadResult.Batches batches && hasOnlySkipped(batches, wanted, last)) {
+                    } else if (read.result() instanceof ReadResult.Batches batches
+                            && hasOnlySkipped(batches, wanted, last)) {
                         readAgain(future, batches, after(batches, wanted));
                     } else {
                         future.complete(read.result());

@@ -1,6 +1,5 @@
 package io.flotilla.log;
 
-import io.flotilla.log.segment.Selection;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.Configuration;
@@ -11,6 +10,7 @@ import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
+import io.flotilla.log.segment.Selection;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,8 +127,7 @@ public abstract class LogView {
         List<SegmentInfo> result = new ArrayList<>();
         for (int i = 0; i < state.segments().size(); i++) {
             Segment segment = state.segments().get(i);
-            result.add(new SegmentInfo(
-                    segment.baseOffset(), state.endOffsetOf(i), segment.size(), segment.newestMs()));
+            result.add(new SegmentInfo(segment.baseOffset(), state.endOffsetOf(i), segment.size(), segment.newestMs()));
         }
         return result;
     }

@@ -1,8 +1,9 @@
 package io.flotilla.log;
 
 import io.flotilla.log.compact.KeptTombstone;
-import org.jspecify.annotations.Nullable;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** When a log needs a compaction only to remove tombstones. Held in memory; used on the log's loop only. */
 @NullMarked
 final class TombstoneSchedule {

@@ -1,20 +1,22 @@
 package io.flotilla.log;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
-import io.flotilla.log.fs.FileBytes;
 import io.flotilla.wire.record.EmptyBatch;
-import io.netty.buffer.CompositeByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Consumers get the shapes that Kafka sends, whatever the log stores; replicas get what it stores. */
 class ConsumerShapesTest extends CompactedLog {
     private static final int MAX_BYTES = 1 << 20;
@@ -37,7 +39,8 @@ class ConsumerShapesTest extends CompactedLog {
     }
 
     private ByteBuf send(long offset, int maxBytes, boolean atLeastOne) {
-        ReadResult result = fixture.await(fixture.log.fetchToSend(offset, fixture.log.logEndOffset(), maxBytes, atLeastOne));
+        ReadResult result =
+                fixture.await(fixture.log.fetchToSend(offset, fixture.log.logEndOffset(), maxBytes, atLeastOne));
         return ((ReadResult.Batches) result).bytes();
     }
 
@@ -93,7 +96,8 @@ class ConsumerShapesTest extends CompactedLog {
 
     @ParameterizedTest
     @CsvSource({"200, false", "20000, true"})
-    void largeBatchesBetweenEmptyOnesStayInTheFileAndSmallOnesAreCopiedOnce(int valueBytes, boolean inFile) throws IOException {
+    void largeBatchesBetweenEmptyOnesStayInTheFileAndSmallOnesAreCopiedOnce(int valueBytes, boolean inFile)
+            throws IOException {
         fixture.config = LogConfig.DEFAULT;
         fixture.recheckMs = Long.MAX_VALUE / 2;
         fixture.closeAndReopen();
@@ -106,9 +110,12 @@ class ConsumerShapesTest extends CompactedLog {
 
         ByteBuf bytes = send(0, MAX_BYTES, true);
 
-        assertThat(bytes instanceof CompositeByteBuf parts && parts.component(0).unwrap() instanceof FileBytes).isEqualTo(inFile);
+        assertThat(bytes instanceof CompositeByteBuf parts && parts.component(0).unwrap() instanceof FileBytes)
+                .isEqualTo(inFile);
         assertThat(bytes.nioBufferCount()).isEqualTo(inFile ? batches : 1);
-        assertThat(spans(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)))).hasSize(batches).startsWith("1..1", "3..3");
+        assertThat(spans(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes))))
+                .hasSize(batches)
+                .startsWith("1..1", "3..3");
         bytes.release();
     }
 }

@@ -1,10 +1,10 @@
 package io.flotilla.log;
 
-import io.flotilla.log.compact.KeptTombstone;
-import io.flotilla.log.compact.Compactor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.log.compact.Compactor;
+import io.flotilla.log.compact.KeptTombstone;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;

@@ -272,7 +272,10 @@ final class PartitionReader {
             problem = "only an empty batch, although the log goes on";
         }
         if (problem != null) {
-            client.world().fail(client.name() + " at " + position + " of " + partition + " got " + problem + ": " + batch, null);
+            client.world()
+                    .fail(
+                            client.name() + " at " + position + " of " + partition + " got " + problem + ": " + batch,
+                            null);
         }
     }
 

@@ -1,8 +1,5 @@
 package io.flotilla.broker.maintenance;
 
-import java.util.function.ToDoubleFunction;
-import java.util.Comparator;
-import java.util.Optional;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
@@ -14,13 +11,16 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.LogCompaction;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.ToDoubleFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,11 +50,14 @@ public final class Cleaner {
     private record Candidate(Replica replica, LogCompaction.Backlog backlog, long tombstonesDueMs) {
         /** Milliseconds by which it has missed {@code max.compaction.lag.ms}; not positive if it has not. */
         long overdueMs(long nowMs) {
-            return backlog.dirtyBytes() == 0 ? 0 : Math.max(0, nowMs - backlog.oldestMs()) - replica.config().maxCompactionLagMs();
+            return backlog.dirtyBytes() == 0
+                    ? 0
+                    : Math.max(0, nowMs - backlog.oldestMs()) - replica.config().maxCompactionLagMs();
         }
 
         boolean isDirty() {
-            return backlog.dirtyBytes() > 0 && backlog.dirtyRatio() >= replica.config().minDirtyRatio();
+            return backlog.dirtyBytes() > 0
+                    && backlog.dirtyRatio() >= replica.config().minDirtyRatio();
         }
     }
 

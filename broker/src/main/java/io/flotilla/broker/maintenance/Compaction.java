@@ -1,16 +1,16 @@
 package io.flotilla.broker.maintenance;
 
-import io.flotilla.log.LogCompaction;
-import io.flotilla.log.compact.Retention;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.LogCompaction;
 import io.flotilla.log.compact.CompactionPlan;
 import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.compact.Compactor.Progress;
+import io.flotilla.log.compact.Retention;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.model.DamagedLogException;
@@ -126,7 +126,10 @@ public final class Compaction {
         }
         TopicConfig config = replica.config();
         CompactionSettings settings = new CompactionSettings(
-                config.minCompactionLagMs(), config.deleteRetentionMs(), config.delete() ? config.retentionMs() : Retention.UNLIMITED, keyMapBytes);
+                config.minCompactionLagMs(),
+                config.deleteRetentionMs(),
+                config.delete() ? config.retentionMs() : Retention.UNLIMITED,
+                keyMapBytes);
         LogCompaction log = replica.log().compaction();
         return scope == Scope.ALL
                 ? log.plan(settings, everywhereIndex, clock.millis())

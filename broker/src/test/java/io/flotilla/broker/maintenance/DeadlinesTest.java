@@ -1,30 +1,32 @@
 package io.flotilla.broker.maintenance;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.List;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.wire.record.Records;
-import io.flotilla.wire.record.RecordBatchBuilder;
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.log.model.ReadResult;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.testing.NoLeaks;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
 /** Settings that bound time hold on every replica, however much is written. Runs in virtual time. */
 class DeadlinesTest {
     private static final String TIMED = "timed";
@@ -62,7 +64,8 @@ class DeadlinesTest {
     }
 
     private void create(String... settings) {
-        Map<String, String> configs = new TreeMap<>(Map.of("segment.bytes", "100000", "min.cleanable.dirty.ratio", "1"));
+        Map<String, String> configs =
+                new TreeMap<>(Map.of("segment.bytes", "100000", "min.cleanable.dirty.ratio", "1"));
         for (int i = 0; i < settings.length; i += 2) {
             configs.put(settings[i], settings[i + 1]);
         }
@@ -93,13 +96,17 @@ class DeadlinesTest {
     }
 
     private Optional<Integer> leader() {
-        return cluster.brokersRunning(true).stream().filter(broker -> cluster.replica(TIMED, broker).isLeading()).findFirst();
+        return cluster.brokersRunning(true).stream()
+                .filter(broker -> cluster.replica(TIMED, broker).isLeading())
+                .findFirst();
     }
 
     private void put(String key, String value) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT)) {
             builder.append(withTimestamps ? cluster.loop.millis() : RecordBatch.NO_TIMESTAMP, key, value);
-            assertThat(cluster.produce(TIMED, leader().orElseThrow(), builder.build()).error()).isEqualTo(ErrorCode.NONE);
+            assertThat(cluster.produce(TIMED, leader().orElseThrow(), builder.build())
+                            .error())
+                    .isEqualTo(ErrorCode.NONE);
         }
     }
 
@@ -177,7 +184,13 @@ class DeadlinesTest {
     @CsvSource({"IDLE, true", "TRICKLING, true", "BUSY, true", "BUSY, false"})
     void compactionWaitsForTheMinimumLagAndStillMeetsTheMaximum(Load load, boolean timestamps) {
         withTimestamps = timestamps;
-        create("cleanup.policy", "compact", "min.compaction.lag.ms", LIMIT, "max.compaction.lag.ms", String.valueOf(2 * LIMIT_MS));
+        create(
+                "cleanup.policy",
+                "compact",
+                "min.compaction.lag.ms",
+                LIMIT,
+                "max.compaction.lag.ms",
+                String.valueOf(2 * LIMIT_MS));
         put("key", "old");
         put("key", "new");
         pass(LIMIT_MS - 2 * STEP_MS, load);
@@ -283,7 +296,8 @@ class DeadlinesTest {
         pass(SLACK_MS, load);
         assertServed("key");
         for (int broker : cluster.brokersRunning(true)) {
-            assertThat(cluster.replica(TIMED, broker).log().segments().get(0).baseOffset()).isPositive();
+            assertThat(cluster.replica(TIMED, broker).log().segments().get(0).baseOffset())
+                    .isPositive();
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.maintenance.Cleaner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.ScarceMemory;
@@ -17,6 +16,7 @@ import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.ReplicaOpener;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.logdir.ReplicaMoves;
+import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Compaction;
 import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.membership.Assignments;
@@ -91,7 +91,7 @@ public final class TestBroker {
         this.links = links;
         this.random = new Random(seed);
         this.assignments = assignments;
- files.setClock(loop::millis);
+        files.setClock(loop::millis);
     }
 
     /** What blocks, as tasks of the loop; they can be held back as if the disk were slow. */
@@ -336,7 +336,8 @@ public final class TestBroker {
 
     /** Compacts a replica as far as it can be now. */
     public CompletableFuture<Compaction.Outcome> compact(Replica replica) {
-        return new Compaction(replica, loop, disk, loop, copies, 1 << 20, Double.MAX_VALUE, new Metrics()).run(Compaction.Scope.ALL);
+        return new Compaction(replica, loop, disk, loop, copies, 1 << 20, Double.MAX_VALUE, new Metrics())
+                .run(Compaction.Scope.ALL);
     }
 
     /** A cleaner with one thread; not started. */

@@ -1,33 +1,35 @@
 package io.flotilla.itests.real;
 
-import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.function.Function;
-import java.util.concurrent.Future;
-import java.util.Optional;
-import java.util.Objects;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.time.Duration;
-import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** Each client reads a topic whose partitions have the shapes that compaction, leader changes and DeleteRecords leave. */
 @Tag("full")
 final class LogShapesTest {
@@ -68,16 +70,23 @@ final class LogShapesTest {
 
     @BeforeAll
     static void writeShapes() throws Exception {
-        cluster = ProcessCluster.start(3, TestDirectory.empty("shapes"), Map.of("log.cleaner.backoff.ms", "100", "offsets.topic.num.partitions", "1"));
+        cluster = ProcessCluster.start(
+                3,
+                TestDirectory.empty("shapes"),
+                Map.of("log.cleaner.backoff.ms", "100", "offsets.topic.num.partitions", "1"));
         clients = new Clients(cluster.bootstrap());
-        clients.createTopic(TOPIC, Shape.values().length, Map.of(
-                "cleanup.policy", "compact,delete",
-                "segment.bytes", "16384",
-                "max.compaction.lag.ms", "1000",
-                "delete.retention.ms", "0"));
+        clients.createTopic(
+                TOPIC,
+                Shape.values().length,
+                Map.of(
+                        "cleanup.policy", "compact,delete",
+                        "segment.bytes", "16384",
+                        "max.compaction.lag.ms", "1000",
+                        "delete.retention.ms", "0"));
         try (Admin admin = clients.admin();
                 KafkaProducer<String, String> plain = clients.producer(Map.of("linger.ms", 10_000));
-                KafkaProducer<String, String> gzip = clients.producer(Map.of("linger.ms", 10_000, "compression.type", "gzip", "enable.idempotence", false))) {
+                KafkaProducer<String, String> gzip = clients.producer(
+                        Map.of("linger.ms", 10_000, "compression.type", "gzip", "enable.idempotence", false))) {
             for (int i = 0; i < 12; i++) {
                 batch(plain, Shape.SUPERSEDED_SEGMENTS, "a=" + "x".repeat(9_000));
                 batch(gzip, Shape.START_INSIDE_A_SUPERSEDED_RANGE, "a=old");
@@ -98,13 +107,17 @@ final class LogShapesTest {
             }
             batch(plain, Shape.SUPERSEDED_ACROSS_LEADER_CHANGES, "a=after the changes!");
             lead(admin, 1);
-            Clients.get(admin.deleteRecords(byPartition(shape -> RecordsToDelete.beforeOffset(shape.logStart))).all());
+            Clients.get(admin.deleteRecords(byPartition(shape -> RecordsToDelete.beforeOffset(shape.logStart)))
+                    .all());
             for (String group : GROUPS) {
-                Await.untilAsserted(() -> Clients.get(admin.alterConsumerGroupOffsets(group, byPartition(shape -> new OffsetAndMetadata(shape.position))).all()));
+                Await.untilAsserted(() -> Clients.get(admin.alterConsumerGroupOffsets(
+                                group, byPartition(shape -> new OffsetAndMetadata(shape.position)))
+                        .all()));
             }
         }
         for (int rack = 1; rack <= 3; rack++) {
-            Map<String, Object> settings = Map.of("group.id", "java", "enable.auto.commit", false, "client.rack", "rack" + rack);
+            Map<String, Object> settings =
+                    Map.of("group.id", "java", "enable.auto.commit", false, "client.rack", "rack" + rack);
             Await.untilAsserted(() -> assertThat(readToTheEnd(settings)).containsExactlyInAnyOrderElementsOf(expected));
         }
     }
@@ -125,7 +138,8 @@ final class LogShapesTest {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         for (String record : records) {
             String[] parts = record.split("=", 2);
-            sent.add(producer.send(new ProducerRecord<>(TOPIC, shape.ordinal(), parts[0], parts.length == 2 ? parts[1] : null)));
+            sent.add(producer.send(
+                    new ProducerRecord<>(TOPIC, shape.ordinal(), parts[0], parts.length == 2 ? parts[1] : null)));
             if (record.endsWith("!")) {
                 expected.add(parts[1]);
             }
@@ -142,9 +156,13 @@ final class LogShapesTest {
         var order = byPartition(shape -> Optional.of(new NewPartitionReassignment(replicas)));
         Clients.get(admin.alterPartitionReassignments(order).all());
         Await.untilAsserted(() -> {
-            Clients.get(admin.electLeaders(ElectionType.PREFERRED, order.keySet()).partitions());
-            assertThat(Clients.get(admin.describeTopics(List.of(TOPIC)).allTopicNames()).get(TOPIC).partitions())
-                    .allMatch(partition -> partition.leader() != null && partition.leader().id() == leader);
+            Clients.get(
+                    admin.electLeaders(ElectionType.PREFERRED, order.keySet()).partitions());
+            assertThat(Clients.get(admin.describeTopics(List.of(TOPIC)).allTopicNames())
+                            .get(TOPIC)
+                            .partitions())
+                    .allMatch(partition ->
+                            partition.leader() != null && partition.leader().id() == leader);
         });
     }
 
@@ -154,8 +172,10 @@ final class LogShapesTest {
             consumer.assign(Stream.of(Shape.values()).map(Shape::partition).toList());
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
             Await.until("the consumer reaches the end offsets", () -> {
-                consumer.poll(Duration.ofMillis(200)).forEach(record -> values.add(Objects.requireNonNullElse(record.value(), TOMBSTONE)));
-                return ends.keySet().stream().allMatch(partition -> consumer.position(partition) == ends.get(partition));
+                consumer.poll(Duration.ofMillis(200))
+                        .forEach(record -> values.add(Objects.requireNonNullElse(record.value(), TOMBSTONE)));
+                return ends.keySet().stream()
+                        .allMatch(partition -> consumer.position(partition) == ends.get(partition));
             });
         }
         return values;
@@ -168,14 +188,34 @@ final class LogShapesTest {
     @ParameterizedTest
     @CsvSource({"read_uncommitted, 1", "read_committed, 1048576"})
     void java(String isolation, int maxBytes) {
-        Map<String, Object> settings = Map.of("group.id", "java", "enable.auto.commit", false, "isolation.level", isolation, "max.partition.fetch.bytes", maxBytes);
+        Map<String, Object> settings = Map.of(
+                "group.id",
+                "java",
+                "enable.auto.commit",
+                false,
+                "isolation.level",
+                isolation,
+                "max.partition.fetch.bytes",
+                maxBytes);
         assertThat(readToTheEnd(settings)).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test
     void kcat() {
         KcatTest.isInstalled();
-        assertRead(Command.of("kcat", "-b", clients.bootstrap(), "-G", "kcat", "-q", "-e", "-Z", "-X", "check.crcs=true", TOPIC).run());
+        assertRead(Command.of(
+                        "kcat",
+                        "-b",
+                        clients.bootstrap(),
+                        "-G",
+                        "kcat",
+                        "-q",
+                        "-e",
+                        "-Z",
+                        "-X",
+                        "check.crcs=true",
+                        TOPIC)
+                .run());
     }
 
     @Test

@@ -153,7 +153,7 @@ final class BatchCleaner {
     }
 
     private boolean stays(RecordCursor record, boolean expired) {
- if (record.offset() >= mapEnd || record.offset() == plan.lastOffset()) {
+        if (record.offset() >= mapEnd || record.offset() == plan.lastOffset()) {
             return true;
         }
         if (!record.hasKey() || keys.get(record.key()) > record.offset()) {

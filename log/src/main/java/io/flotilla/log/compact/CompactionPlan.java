@@ -30,9 +30,12 @@ public record CompactionPlan(
         long firstDirtyOffset,
         List<TermStart> terms,
         long[] producerBatches,
-        long tombstonesBelow, long lastOffset, long nowMs,
+        long tombstonesBelow,
+        long lastOffset,
+        long nowMs,
         long deleteRetentionMs,
-        int segmentBytes, long retentionMs,
+        int segmentBytes,
+        long retentionMs,
         int indexIntervalBytes,
         long keyMapBytes) {
 

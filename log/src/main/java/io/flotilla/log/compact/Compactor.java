@@ -189,7 +189,7 @@ public final class Compactor implements Closeable {
     private void makeGroups() {
         List<CompactionPlan.Source> open = null;
         long size = 0;
- long openPeriod = CompactionPlan.ANY_PERIOD;
+        long openPeriod = CompactionPlan.ANY_PERIOD;
         for (CompactionPlan.Source segment : plan.segments()) {
             if (segment.state().baseOffset() >= mapEnd) {
                 return;
@@ -197,7 +197,8 @@ public final class Compactor implements Closeable {
             size += segment.state().size();
             long period = plan.periodOf(segment);
             boolean anyPeriod = period == CompactionPlan.ANY_PERIOD;
-            boolean fits = open != null && (anyPeriod || openPeriod == CompactionPlan.ANY_PERIOD || period == openPeriod)
+            boolean fits = open != null
+                    && (anyPeriod || openPeriod == CompactionPlan.ANY_PERIOD || period == openPeriod)
                     && size <= plan.segmentBytes()
                     && segment.endOffset() - open.get(0).state().baseOffset() <= Integer.MAX_VALUE;
             if (!fits) {

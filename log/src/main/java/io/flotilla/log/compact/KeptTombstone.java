@@ -1,6 +1,7 @@
 package io.flotilla.log.compact;
 
 import org.jspecify.annotations.NullMarked;
+
 /**
  * A tombstone that a compaction kept.
  *

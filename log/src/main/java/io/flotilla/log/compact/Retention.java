@@ -1,7 +1,6 @@
 package io.flotilla.log.compact;
 
 import io.flotilla.log.model.SegmentInfo;
-
 import java.util.List;
 
 /** What {@code retention.ms} and {@code retention.bytes} ask of a log. */

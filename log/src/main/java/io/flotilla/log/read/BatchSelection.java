@@ -1,6 +1,5 @@
 package io.flotilla.log.read;
 
-import io.netty.buffer.ByteBufAllocator;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.Places;
@@ -8,6 +7,7 @@ import io.flotilla.log.segment.Selection;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;

@@ -395,7 +395,7 @@ public final class Recovery {
         // What a killed process wrote may stand in the system's cache only.
         last.sync();
         restoreAge(last);
- restoreAppendTimes();
+        restoreAppendTimes();
         for (Segment segment : closed) {
             logFiles.writeIndexes(segment);
         }
@@ -427,7 +427,8 @@ public final class Recovery {
     private void restoreAppendTimes() throws IOException {
         for (Segment segment : state.segments()) {
             if (segment.maxTimestamp() < 0 && segment.size() > 0) {
-                long modifiedMs = Math.min(nowMs, files.lastModifiedMs(SegmentFiles.log(directory, segment.baseOffset())));
+                long modifiedMs =
+                        Math.min(nowMs, files.lastModifiedMs(SegmentFiles.log(directory, segment.baseOffset())));
                 segment.appendedAt(modifiedMs);
                 segment.begunBy(modifiedMs);
             }

@@ -272,7 +272,10 @@ public final class LogState {
      */
     public void compacted(int from, int to, SegmentState state) {
         Segment merged = new Segment(state);
-        merged.appendedAt(segments.subList(from, to).stream().mapToLong(Segment::newestMs).max().orElseThrow());
+        merged.appendedAt(segments.subList(from, to).stream()
+                .mapToLong(Segment::newestMs)
+                .max()
+                .orElseThrow());
         segments.replaceClosed(from, to, merged);
         altered(endOffsetOf(from));
     }

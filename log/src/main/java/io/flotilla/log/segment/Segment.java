@@ -34,7 +34,7 @@ public final class Segment {
         this.baseOffset = state.baseOffset();
         this.baseIndex = state.baseIndex();
         this.size = state.size();
- this.lastAppendMs = Long.MAX_VALUE;
+        this.lastAppendMs = Long.MAX_VALUE;
         this.maxTimestamp = state.maxTimestamp();
         this.maxTimestampOffset = state.maxTimestampOffset();
     }

@@ -19,6 +19,7 @@ public final class Selection {
          */
         RECORDS
     }
+
     private final long fromIndex;
     private final long lastIndex;
     private final int maxBytes;

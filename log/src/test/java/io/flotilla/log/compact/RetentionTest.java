@@ -26,8 +26,8 @@ class RetentionTest {
         "-1, 301, 40, 0",
         "-1, 300, 40, 10",
         "-1, 0, 40, 40",
- "-1, 0, 39, 30",
- "-1, 1, 40, 30",
+        "-1, 0, 39, 30",
+        "-1, 1, 40, 30",
         "2500, 200, 40, 20",
     })
     void keepsWhatEitherLimitLeaves(long retentionMs, long retentionBytes, long highWatermark, long expected) {
@@ -43,6 +43,4 @@ class RetentionTest {
         assertThat(Retention.logStart(List.of(new SegmentInfo(7, 7, 50, -1)), 1000, -1, 5000, 7))
                 .isEqualTo(7);
     }
-
-    
 }

@@ -1,6 +1,5 @@
 package io.flotilla.log.read;
 
-import io.flotilla.log.segment.Selection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.Batches;
@@ -14,6 +13,7 @@ import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.log.segment.Selection;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -52,7 +52,15 @@ class LogReaderTest {
             for (int i = 0; i < SEGMENTS; i++) {
                 FileRange range = new FileRange(directory, i, 0, size, true);
                 LogReader.Request request = new LogReader.Request(
-                        i, 0, i + 1, i + 1, 1000, true, Selection.Content.BATCHES, List.of(new TermStart(1, 1, 0)), FileRanges.NONE);
+                        i,
+                        0,
+                        i + 1,
+                        i + 1,
+                        1000,
+                        true,
+                        Selection.Content.BATCHES,
+                        List.of(new TermStart(1, 1, 0)),
+                        FileRanges.NONE);
                 ReadResult.Batches read =
                         (ReadResult.Batches) reader.read(range, request).result();
                 assertThat(read.firstIndex()).isEqualTo(i + 1);

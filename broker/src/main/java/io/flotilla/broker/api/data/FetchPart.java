@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.replica.Replica;
@@ -11,6 +10,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.concurrent.CompletableFuture;
@@ -221,7 +221,7 @@ final class FetchPart {
         if (result instanceof ReadResult.Batches batches) {
             records = batches.bytes();
             full = batches.full();
-            return records.readableBytes() > RecordBatch.HEADER_BYTES ? records.readableBytes() : 0;
+            return isLoneEmptyBatch() ? 0 : records.readableBytes();
         }
         if (result instanceof ReadResult.OutOfRange) {
             error = ErrorCode.OFFSET_OUT_OF_RANGE;
@@ -235,6 +235,16 @@ final class FetchPart {
             error = failure == null ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.KAFKA_STORAGE_ERROR;
         }
         return 0;
+    }
+
+    private boolean isLoneEmptyBatch() {
+        return records.readableBytes() == RecordBatch.HEADER_BYTES;
+    }
+
+    /** Whether all that was read is an empty batch, and more has been committed since: the next fetch skips it. */
+    private boolean isOutdatedEmptyBatch(long committed) {
+        return isLoneEmptyBatch()
+                && new RecordBatch().wrap(records, records.readerIndex()).nextOffset() < committed;
     }
 
     /** Drops what was read, to look again. */
@@ -296,6 +306,10 @@ final class FetchPart {
                 .records(records);
         if (error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE) {
             long committed = found.replica().highWatermark();
+            if (isOutdatedEmptyBatch(committed)) {
+                reset();
+                answer.records(records);
+            }
             answer.highWatermark(committed)
                     .lastStableOffset(committed)
                     .logStartOffset(found.replica().logStartOffset());

@@ -1,8 +1,5 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.EmptyBatch;
-import io.netty.buffer.Unpooled;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +12,10 @@ import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.record.EmptyBatch;
+import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -32,16 +32,31 @@ class WaitingFetchTest extends FetchFixture {
     }
 
     @Test
-    void aLoneEmptyBatchIsSentWhenTimeIsUp() {
+    void aFetchThatWaitsAtAnEmptyBatchGetsOnlyTheNextRecords() {
+        produceEmptyBatch();
+        CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
+        cluster.produce(leader, Batches.of("a"));
+        ByteBuf sent = only(answer).records();
+        assertThat(new RecordBatch().wrap(sent, sent.readerIndex()).baseOffset())
+                .isEqualTo(5);
+    }
+
+    private void produceEmptyBatch() {
         ByteBuf empty = Unpooled.buffer();
         EmptyBatch.write(empty, 0, 5, 0);
         cluster.produce(leader, empty);
+    }
+
+    @Test
+    void aLoneEmptyBatchIsSentWhenTimeIsUp() {
+        produceEmptyBatch();
         CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
         cluster.loop.advance(499);
         assertThat(answer).isNotDone();
         cluster.loop.advance(1);
         ByteBuf sent = only(answer).records();
-        assertThat(new RecordBatch().wrap(sent, sent.readerIndex()).nextOffset()).isEqualTo(5);
+        assertThat(new RecordBatch().wrap(sent, sent.readerIndex()).nextOffset())
+                .isEqualTo(5);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.flotilla.log.fs.memory;
 
-import java.util.function.LongSupplier;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.NoSpaceException;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -379,7 +379,7 @@ public final class MemoryFileSystem implements FileSystem {
                     all.put(sources[i]);
                 }
                 file.write(all.array(), position);
- file.modifiedMs = clock.getAsLong();
+                file.modifiedMs = clock.getAsLong();
             }
         }
 
