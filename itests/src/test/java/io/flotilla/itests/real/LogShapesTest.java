@@ -58,7 +58,7 @@ final class LogShapesTest {
         }
 
         TopicPartition partition() {
-            return new TopicPartition(TOPIC, ordinal());
+            return new TopicPartition(TOPIC, List.of(values()).indexOf(this));
         }
     }
 
@@ -138,8 +138,8 @@ final class LogShapesTest {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         for (String record : records) {
             String[] parts = record.split("=", 2);
-            sent.add(producer.send(
-                    new ProducerRecord<>(TOPIC, shape.ordinal(), parts[0], parts.length == 2 ? parts[1] : null)));
+            sent.add(producer.send(new ProducerRecord<>(
+                    TOPIC, shape.partition().partition(), parts[0], parts.length == 2 ? parts[1] : null)));
             if (record.endsWith("!")) {
                 expected.add(parts[1]);
             }
