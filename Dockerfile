@@ -11,7 +11,8 @@ RUN /opt/flotilla/bin/flotilla warm-up
 
 # Nobody in particular; a volume or directory mounted for the data must let it write.
 ARG USER_ID=10001
-RUN mkdir -p /etc/flotilla /var/lib/flotilla && chown ${USER_ID} /var/lib/flotilla
+# Compose files written for Kafka mount their volume under /var/lib/kafka.
+RUN mkdir -p /etc/flotilla /var/lib/flotilla /var/lib/kafka/data && chown -R ${USER_ID} /var/lib/flotilla /var/lib/kafka
 USER ${USER_ID}
 VOLUME /var/lib/flotilla
 WORKDIR /var/lib/flotilla

@@ -153,7 +153,8 @@ final class BrokerParts {
                         nodeId,
                         config.advertised().host(),
                         config.advertised().port(),
-                        config.get(BrokerProperties.BROKER_RACK)),
+                        config.get(BrokerProperties.BROKER_RACK),
+                        config.listeners().advertised()),
                 metadata,
                 leaders,
                 shards);

@@ -30,6 +30,7 @@ final class ContainerEnvironment {
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT_[0-9].*)|FLOTILLA(_.*)?_PORT");
 
     private static final Pattern KAFKA_LAUNCHER = Pattern.compile("KAFKA_((.*_)?OPTS|JMX_.*|(TOOLS_)?LOG4J_.*)");
+    private static final Pattern SECURITY = Pattern.compile(".*(SSL|TLS|SASL|JAAS|AUTH|PASSWORD|SECUR).*");
     private static final Pattern ONE_PLAINTEXT_LISTENER = Pattern.compile("\\s*PLAINTEXT://[^,]*");
 
     private final SortedMap<String, String> variables;
@@ -59,7 +60,7 @@ final class ContainerEnvironment {
 
     /** Returns the property that a variable stands for: {@code _} is a dot, {@code __} an underscore and {@code ___} a dash. */
     static String propertyName(String variable) {
-        return variable.replaceFirst("^(" + KAFKA + "|" + FLOTILLA + ")", "")
+        return variable.replaceFirst("^(KAFKA_(CFG_)?|FLOTILLA_)", "")
                 .toLowerCase(Locale.ROOT)
                 .replace('_', '.')
                 .replace("...", "-")
@@ -76,9 +77,13 @@ final class ContainerEnvironment {
             ignored.add(variable, "only Kafka's start scripts read it");
             return false;
         }
-        // Other programs use the KAFKA_ prefix too, so only a name that is close to a setting counts as a typo.
+        // Other programs use the KAFKA_ prefix too, so an unknown name is refused only if it looks like a typo or like
+        // security.
         String name = propertyName(variable);
-        if (variable.startsWith(KAFKA) && BrokerSettings.find(name) == null && BrokerSettings.nearest(name) == null) {
+        if (variable.startsWith(KAFKA)
+                && !SECURITY.matcher(variable).matches()
+                && BrokerSettings.find(name) == null
+                && BrokerSettings.nearest(name) == null) {
             ignored.add(variable, "not a broker setting");
             return false;
         }

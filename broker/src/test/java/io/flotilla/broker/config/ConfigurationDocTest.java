@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +24,7 @@ class ConfigurationDocTest {
         String text = Files.readString(file);
         int from = text.indexOf(BEGIN) + BEGIN.length();
         int to = text.indexOf(END);
-        String tables = brokerTables() + topicTable();
+        String tables = brokerTables() + topicTable() + kafkaTable();
         if (Boolean.getBoolean("flotilla.docs.write")) {
             Files.writeString(file, text.substring(0, from) + tables + text.substring(to));
             return;
@@ -61,6 +64,20 @@ class ConfigurationDocTest {
                     .collect(Collectors.joining(", "));
             out.append(row(topic.property(), synonyms));
         }
+        return out.append('\n').toString();
+    }
+
+    private static String kafkaTable() {
+        Map<String, List<String>> groups = new TreeMap<>();
+        for (KafkaSettings.Row row : KafkaSettings.rows().values()) {
+            if (!BrokerProperties.all().containsKey(row.name())) {
+                String group = (row.unsafe() ? "Refused" : "No effect") + " | " + row.reason();
+                groups.computeIfAbsent(group, first -> new ArrayList<>()).add("`" + row.name() + "`");
+            }
+        }
+        StringBuilder out =
+                new StringBuilder("## Other settings of Kafka\n\n| Treatment | Reason | Settings |\n|---|---|---|\n");
+        groups.forEach((group, names) -> out.append("| %s | %s |\n".formatted(group, String.join(", ", names))));
         return out.append('\n').toString();
     }
 

@@ -7,6 +7,7 @@ import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.LoggedLines;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.Outcome;
@@ -130,6 +131,24 @@ class ConfigChangesTest {
                 .isEqualTo(INVALID_CONFIG);
         assertThat(change(BROKER, "1", op(SET, "listener.name.external.ssl.keystore.password", "x")))
                 .isEqualTo(INVALID_CONFIG);
+    }
+
+    @Test
+    void oneWarningNamesTheNewSettingsWithoutEffect() {
+        try (LoggedLines logged = new LoggedLines(NewSettings.class)) {
+            change(TOPIC, "t", op(SET, "unclean.leader.election.enable", "true"), op(SET, "preallocate", "true"));
+            change(TOPIC, "t", op(SET, "segment.ms", "1"));
+            change(BROKER, "1", op(SET, "num.io.threads", "4"), op(SET, "message.max.bytes", "2000"));
+
+            assertThat(logged.lines())
+                    .satisfiesExactly(
+                            line -> assertThat(line)
+                                    .contains(
+                                            "Topic t", "preallocate", "unclean.leader.election.enable", "does nothing"),
+                            line -> assertThat(line)
+                                    .contains("Broker 1", "num.io.threads")
+                                    .doesNotContain("message.max.bytes"));
+        }
     }
 
     @Test

@@ -139,6 +139,12 @@ class CommandLineTest {
     }
 
     @Test
+    void theJvmGetsUtf8FileNamesInTheCLocale() throws Exception {
+        program("jdk/bin/java", "echo \"$LC_CTYPE\"");
+        assertThat(run(withFakes("LC_CTYPE=POSIX", "help"), "").lines()).containsExactly("C.UTF-8");
+    }
+
+    @Test
     void aBrokerHasTheSecondCompilerWhereThereAreProcessorsToSpare() throws Exception {
         program("jdk/bin/java", "echo \"$@\"");
         program("bin/getconf", "echo $PROCESSORS");

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,46 +24,53 @@ class ContainerScriptsTest {
         Files.createDirectories(properties.getParent());
         install("entrypoint", Files.readString(Path.of("../docker/entrypoint")));
         install("health", Files.readString(Path.of("../docker/health")));
-        install("flotilla", "#!/bin/sh\nfor argument; do echo \"$argument\"; done\n");
+        install(
+                "flotilla",
+                "#!/bin/sh\nfor argument; do echo \"$argument\"; done\necho \"heap=$FLOTILLA_HEAP $FLOTILLA_OPTS\"\n");
     }
 
     private void install(String name, String script) throws IOException {
         Path file = root.resolve("opt/flotilla/bin").resolve(name);
         Files.createDirectories(file.getParent());
-        Files.writeString(file, script.replaceAll("(?<![\\w.])/(etc|opt)/", root + "/$1/"));
+        Files.writeString(file, script.replaceAll("(?<![\\w.])/(etc|opt|mnt|proc)/", root + "/$1/"));
         assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 
     @Test
-    void defaultsCountWhereNothingElseIsSaid() {
-        assertThat(settings()).contains("node.id=1", "log.dir=/var/lib/flotilla");
-    }
+    void theMountedFileAndFurtherArgumentsArePassedOn() throws IOException {
+        assertThat(started()).startsWith("start", "/dev/null", "--container", "/var/lib/flotilla");
 
-    @Test
-    void whatTheFileSaysIsNotReplacedByADefaultHoweverItIsWritten() throws IOException {
-        Files.writeString(properties, "node.id: 2\n log.dir = /data\nlisteners PLAINTEXT://:9000\n");
-        assertThat(settings())
-                .containsExactlyInAnyOrder(
-                        "advertised.listeners=PLAINTEXT://localhost:9092", "metrics.listener=0.0.0.0:9644");
-    }
+        Path kafkas = write("mnt/shared/config/server.properties", "node.id=2\n");
+        assertThat(started()).startsWith("start", kafkas.toString());
 
-    @Test
-    void theEnvironmentGoesBeforeFileAndDefaults() throws IOException {
         Files.writeString(properties, "node.id=2\n");
-        assertThat(settings("FLOTILLA_NODE_ID=3", "FLOTILLA_LOG_DIR=/data")).contains("node.id=3", "log.dir=/data");
+        assertThat(script("entrypoint")
+                        .and("-D", "num.partitions=3")
+                        .run()
+                        .orFail()
+                        .lines())
+                .startsWith(
+                        "start", properties.toString(), "--container", "/var/lib/flotilla", "-D", "num.partitions=3");
     }
 
     @Test
-    void whatOthersPutIntoTheEnvironmentIsNoProperty() {
-        List<String> others = List.of(
-                "FLOTILLA_BOOTSTRAP=broker1:9092",
-                "FLOTILLA_SERVICE_HOST=10.0.0.1",
-                "FLOTILLA_SERVICE_PORT=9092",
-                "FLOTILLA_SERVICE_PORT_METRICS=9644",
-                "FLOTILLA_PORT=tcp://10.0.0.1:9092",
-                "FLOTILLA_PORT_9092_TCP_ADDR=10.0.0.1",
-                "FLOTILLA_HEADLESS_SERVICE_HOST=10.0.0.2");
-        assertThat(settings(others.toArray(String[]::new))).containsExactlyInAnyOrderElementsOf(settings());
+    void dataGoesToAVolumeThatIsMountedForKafka() throws IOException {
+        write(
+                "proc/self/mountinfo",
+                "51 42 8:1 /volumes/kafka/_data /var/lib/kafka/data rw,relatime - ext4 /dev/sda1 rw\n");
+        assertThat(started()).containsSequence("--container", "/var/lib/kafka/data");
+    }
+
+    @Test
+    void kafkasHeapAndLogLevelApply() {
+        assertThat(started("KAFKA_HEAP_OPTS=-Xms128M -Xmx256M", "KAFKA_LOG4J_ROOT_LOGLEVEL=warn"))
+                .last()
+                .asString()
+                .isEqualToIgnoringWhitespace("heap=256M -Dflotilla.log.level=WARN");
+        assertThat(started("KAFKA_HEAP_OPTS=-Xmx256M", "FLOTILLA_HEAP=1g"))
+                .last()
+                .asString()
+                .startsWith("heap=1g");
     }
 
     @Test
@@ -78,18 +86,23 @@ class ContainerScriptsTest {
                     properties,
                     "metrics.listener = 0.0.0.0:" + server.getAddress().getPort() + "\n");
             assertThat(script("health").run().exit()).isZero();
+            Files.writeString(properties, Files.readString(properties).replace("\n", "\r\n"), StandardCharsets.UTF_16);
+            assertThat(script("health").run().exit()).isZero();
         } finally {
             server.stop(0);
         }
         assertThat(script("health").run().exit()).isNotZero();
     }
 
-    /** What the broker is started with by {@code -D}. */
-    private List<String> settings(String... environment) {
-        List<String> arguments =
-                script("entrypoint", environment).run().orFail().lines();
-        assertThat(arguments.get(0)).isEqualTo("start");
-        return arguments.stream().filter(argument -> argument.contains("=")).toList();
+    private Path write(String path, String text) throws IOException {
+        Path file = root.resolve(path);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, text);
+    }
+
+    /** The arguments that the broker is started with, then a line with its heap and options. */
+    private List<String> started(String... environment) {
+        return script("entrypoint", environment).run().orFail().lines();
     }
 
     /** Runs a script without this process's environment, where there may be more that begins with FLOTILLA. */

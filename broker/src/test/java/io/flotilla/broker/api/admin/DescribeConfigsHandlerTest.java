@@ -86,6 +86,17 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
+    void aBrokerDescribesDerivedDefaultsAndKafkasSettings() {
+        set(BROKER, "0", "num.replica.fetchers", "4");
+        assertThat(describe(BROKER, "0", "broker.id", "num.replica.fetchers", "ssl.key.password"))
+                .extracting(Config::name, Config::value, Config::isSensitive)
+                .containsExactly(
+                        tuple("broker.id", "0", false),
+                        tuple("num.replica.fetchers", "4", false),
+                        tuple("ssl.key.password", null, true));
+    }
+
+    @Test
     void theEmptyNameHasWhatIsSetForAllBrokers() {
         assertThat(describe(BROKER, "")).isEmpty();
         set(BROKER, "", "message.max.bytes", "5000");

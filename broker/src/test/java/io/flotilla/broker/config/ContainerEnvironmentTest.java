@@ -1,0 +1,132 @@
+package io.flotilla.broker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ContainerEnvironmentTest {
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "node.id", "1",
+            "listeners", "PLAINTEXT://:9092",
+            "advertised.listeners", "PLAINTEXT://localhost:9092",
+            "metrics.listener", "0.0.0.0:9644",
+            "log.dir", "/data");
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void defaultsApplyWhereNothingElseIsSet() throws IOException {
+        assertThat(load("").explicit()).isEqualTo(DEFAULTS);
+        assertThat(load("\ufeffbroker.id: 2\n log.dir = /other\nlisteners PLAINTEXT://:9000\n")
+                        .explicit())
+                .doesNotContainKey("node.id")
+                .containsEntry("log.dir", "/other")
+                .containsEntry("listeners", "PLAINTEXT://:9000")
+                .containsEntry("advertised.listeners", "PLAINTEXT://localhost:9092");
+    }
+
+    @Test
+    void flotillasVariablesWinOverKafkasAndThoseOverTheFile() throws IOException {
+        BrokerConfig config = load(
+                "node.id=2\nnum.partitions=2\n",
+                "KAFKA_BROKER_ID=3",
+                "KAFKA_NUM_PARTITIONS=3",
+                "FLOTILLA_NUM_PARTITIONS=4",
+                "CLUSTER_ID=abc");
+
+        assertThat(config.nodeId()).isEqualTo(3);
+        assertThat(config.get(BrokerProperties.NUM_PARTITIONS)).isEqualTo(4);
+        assertThat(config.get(BrokerProperties.CLUSTER_ID)).isEqualTo("abc");
+    }
+
+    @Test
+    void listenersFollowTheAdvertisedOnesAsInKafkasImages() throws IOException {
+        BrokerConfig config = load(
+                "",
+                "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://broker:29092,HOST://[::1]:9092",
+                "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:PLAINTEXT,HOST:PLAINTEXT");
+
+        assertThat(config.explicit()).containsEntry("listeners", "PLAINTEXT://0.0.0.0:29092,HOST://0.0.0.0:9092");
+        assertThat(load("", "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9093")
+                        .listener()
+                        .port())
+                .isEqualTo(9093);
+        assertThat(load("", "KAFKA_LISTENERS=PLAINTEXT://broker:9093").advertised())
+                .hasToString("broker:9093");
+    }
+
+    @Test
+    void oneAdvertisedListenerOfFlotillaKeepsPort9092InTheContainer() throws IOException {
+        assertThat(load("", "FLOTILLA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9093")
+                        .listener()
+                        .port())
+                .isEqualTo(9092);
+    }
+
+    @Test
+    void variablesOfScriptsAndServiceLinksAreNoProperties() throws IOException {
+        BrokerConfig config = load(
+                "",
+                "FLOTILLA_BOOTSTRAP=broker1:9092",
+                "FLOTILLA_HEAP=1g",
+                "FLOTILLA_SERVICE_HOST=10.0.0.1",
+                "FLOTILLA_SERVICE_PORT_METRICS=9644",
+                "FLOTILLA_PORT=tcp://10.0.0.1:9092",
+                "FLOTILLA_PORT_9092_TCP_ADDR=10.0.0.1",
+                "FLOTILLA_HEADLESS_SERVICE_HOST=10.0.0.2",
+                "KAFKA_PORT=tcp://10.0.0.1:9092",
+                "KAFKA_UI_SERVICE_PORT=8080",
+                "KAFKA_HEAP_OPTS=-Xmx1G",
+                "PATH=/bin");
+
+        assertThat(config.explicit()).isEqualTo(DEFAULTS);
+        assertThat(config.warning()).isEmpty();
+    }
+
+    @Test
+    void oneWarningNamesTheVariablesWithoutEffect() throws IOException {
+        BrokerConfig config = load(
+                "",
+                "KAFKA_JMX_PORT=9101",
+                "KAFKA_CREATE_TOPICS=a:1:1",
+                "KAFKA_CONFLUENT_LICENSE_TOPIC_REPLICATION_FACTOR=1");
+
+        assertThat(config.warning().orElseThrow())
+                .contains("KAFKA_JMX_PORT", "KAFKA_CREATE_TOPICS", "confluent.license.topic.replication.factor");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            KAFKA_NUM_PARTITION=3                          | did you mean num.partitions?
+            FLOTILLA_SOMETHING=3                           | unknown property something
+            KAFKA_SSL_KEYSTORE_FILENAME=broker.jks         | TLS is not supported
+            KAFKA_CFG_AUTHORIZER_CLASS_NAME=Authorizer     | authorization is not supported
+            KAFKA_LISTENER_NAME_A__B_PLAIN_SASL_JAAS_CONFIG=x | listener.name.a_b.plain.sasl.jaas.config
+            KAFKA_LOG_DIRS="/data"                         | quotation marks
+            """)
+    void aProblemNamesItsVariable(String variable, String message) {
+        assertThatThrownBy(() -> load("", variable))
+                .hasMessageStartingWith(variable.split("=", 2)[0] + ": ")
+                .hasMessageContaining(message);
+    }
+
+    private BrokerConfig load(String file, String... variables) throws IOException {
+        Map<String, String> environment = new TreeMap<>();
+        for (String variable : variables) {
+            String[] sides = variable.split("=", 2);
+            environment.put(sides[0], sides[1]);
+        }
+        return BrokerConfig.loadInContainer(
+                Files.writeString(dir.resolve("server.properties"), file), environment, Map.of(), "/data");
+    }
+}
