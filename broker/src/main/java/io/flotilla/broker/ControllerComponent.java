@@ -21,6 +21,7 @@ import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
 import io.flotilla.broker.api.internal.RegisterBrokerHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.controller.MetadataSnapshotter;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Clock;
@@ -46,6 +47,7 @@ final class ControllerComponent implements Component {
     private final BrokerParts parts;
     private final MachineHost<ClusterController> host;
     private final PeriodicTask featureUpgrades;
+    private final MetadataSnapshotter snapshotter;
     private long loggedFeatureEpoch = -1;
 
     ControllerComponent(BrokerParts parts) {
@@ -60,11 +62,14 @@ final class ControllerComponent implements Component {
                         parts.directories()::logs),
                 parts.environment().clock());
         this.featureUpgrades = PeriodicTask.everyAsync(parts.metadataLoop(), UPGRADE_CHECK_MS, this::upgradeFeatures);
+        this.snapshotter = new MetadataSnapshotter(
+                parts.metadataLoop(), parts.environment().clock(), host, parts::metadataReplica);
     }
 
     @Override
     public void start() {
         featureUpgrades.start();
+        snapshotter.start();
     }
 
     /** Raises the levels when the last obstacle went without a registration, as when an old broker is unregistered. */
@@ -88,6 +93,7 @@ final class ControllerComponent implements Component {
     @Override
     public CompletableFuture<Void> stop() {
         featureUpgrades.stop();
+        snapshotter.stop();
         return CompletableFuture.completedFuture(null);
     }
 

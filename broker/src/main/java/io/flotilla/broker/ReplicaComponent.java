@@ -36,7 +36,8 @@ final class ReplicaComponent implements Component {
                 new RangeChecksumHandler(
                         replicas, parts.environment().scheduler().blocking()),
                 new DescribeReplicasHandler(parts.config().nodeId(), parts.metadata(), replicas, parts.shards()),
-                new ForceReplicaHandler(replicas, parts.environment().clock(), parts.peerLinks()::callers));
+                new ForceReplicaHandler(
+                        replicas, parts.metadata()::image, parts.environment().clock(), parts.peerLinks()::callers));
     }
 
     @Override

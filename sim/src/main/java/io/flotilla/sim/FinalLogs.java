@@ -30,6 +30,8 @@ final class FinalLogs {
     private final SimCluster cluster;
     private final BooleanSupplier atRest;
     private int reading;
+    /** Where the metadata log ended when reading began. Its leader may append a snapshot while the replicas are read. */
+    private long metadataEnd;
 
     /** @param atRest whether nothing is damaged, stopped or behind */
     FinalLogs(History history, SimWorld world, SimCluster cluster, BooleanSupplier atRest) {
@@ -41,6 +43,7 @@ final class FinalLogs {
 
     /** Begins to read; done when {@link #isDone}. */
     void read() {
+        metadataEnd = cluster.broker(1).broker().replicas().metadata().highWatermark();
         for (SimBroker broker : cluster.all()) {
             for (Replica replica : broker.broker().replicas().all()) {
                 reading++;
@@ -146,7 +149,9 @@ final class FinalLogs {
         }
 
         private void finish() {
-            long start = log.logStartOffset();
+            long limit = replica.id().equals(PartitionId.METADATA) ? metadataEnd : Long.MAX_VALUE;
+            long end = Math.min(limit, log.offsetAfter(log.committedIndex()));
+            long start = Math.min(limit, log.logStartOffset());
             int dash = replica.name().lastIndexOf('-');
             Partition partition = new Partition(
                     replica.name().substring(0, dash), replica.id().partition());
@@ -154,8 +159,10 @@ final class FinalLogs {
                     "broker " + broker.id(),
                     partition,
                     start,
-                    log.offsetAfter(log.committedIndex()),
-                    records.stream().filter(record -> record.offset() >= start).toList()));
+                    end,
+                    records.stream()
+                            .filter(record -> record.offset() >= start && record.offset() < limit)
+                            .toList()));
             reading--;
         }
     }

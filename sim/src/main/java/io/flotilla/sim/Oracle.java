@@ -33,9 +33,11 @@ final class Oracle {
     private final Map<Replica, Seen> seen = new HashMap<>();
     private final Map<Integer, SimBroker> machines = new HashMap<>();
     private final Set<Long> producerIds = new HashSet<>();
+    private final ImageCheck images;
 
     Oracle(SimWorld world) {
         this.world = world;
+        this.images = new ImageCheck(world);
     }
 
     /** What all replicas of a partition agree on. */
@@ -108,6 +110,7 @@ final class Oracle {
         Broker broker = machine.broker();
         if (broker != null) {
             machines.put(machine.id(), machine);
+            images.check(machine.id(), broker.image());
             for (Replica replica : broker.replicas().all()) {
                 look(machine, replica);
             }

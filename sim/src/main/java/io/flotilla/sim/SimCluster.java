@@ -27,6 +27,8 @@ final class SimCluster {
 
     private final boolean twoDirectories;
     private final boolean holdsLevels;
+    /** 0 for a cluster that writes no metadata snapshots. */
+    private final int snapshotIntervalMs;
 
     SimCluster(int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant) {
         Metrics metrics = new Metrics();
@@ -37,6 +39,7 @@ final class SimCluster {
         // From none to one that is never full.
         long redoBytes = random.nextInt(4) == 0 ? 0 : 4096L << 2 * random.nextInt(5);
         holdsLevels = random.nextInt(3) == 0;
+        snapshotIntervalMs = random.nextInt(5) == 0 ? 0 : 1 << 2 * random.nextInt(6);
         for (int id = 1; id <= size; id++) {
             SimBroker broker = new SimBroker(
                     id,
@@ -80,6 +83,7 @@ final class SimCluster {
         properties.put("group.min.session.timeout.ms", "1000");
         properties.put("group.initial.rebalance.delay.ms", "100");
         properties.put("feature.auto.upgrade.enable", String.valueOf(!holdsLevels));
+        properties.put("metadata.log.max.snapshot.interval.ms", String.valueOf(snapshotIntervalMs));
         if (prompt) {
             properties.put("raft.election.timeout.ms", "400");
         }

@@ -10,6 +10,7 @@ import io.flotilla.wire.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -23,6 +24,17 @@ final class CalmCluster {
     private final SimClient client = new SimClient("client", "10.0.1.1", world, network);
     private final Metrics metrics = new Metrics();
     private final List<SimBroker> brokers = new ArrayList<>();
+
+    private final Map<String, String> overrides;
+
+    CalmCluster() {
+        this(Map.of());
+    }
+
+    /** @param overrides further properties of all brokers */
+    CalmCluster(Map<String, String> overrides) {
+        this.overrides = overrides;
+    }
 
     /** Starts brokers 1 to {@code size}, and waits until they are ready. */
     void start(int size) {
@@ -42,7 +54,7 @@ final class CalmCluster {
     }
 
     private SimBroker newBroker(int id, String voters) {
-        Map<String, String> properties = Map.of(
+        Map<String, String> properties = new TreeMap<>(Map.of(
                 "node.id",
                 String.valueOf(id),
                 "controller.quorum.voters",
@@ -52,7 +64,8 @@ final class CalmCluster {
                 "log.dirs",
                 "/data",
                 "controlled.shutdown.timeout.ms",
-                "60000");
+                "60000"));
+        properties.putAll(overrides);
         return new SimBroker(id, world, network, metrics, 1, properties, Variant.RIGHT);
     }
 

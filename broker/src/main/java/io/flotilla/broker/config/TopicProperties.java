@@ -23,7 +23,7 @@ public final class TopicProperties {
     private static final int INT_MAX = Integer.MAX_VALUE;
     private static final long LONG_MAX = Long.MAX_VALUE;
     private static final String LONG_MAX_TEXT = "9223372036854775807";
-    private static final Pattern THROTTLED_REPLICAS = Pattern.compile("\\*|(\\d+:\\d+(,\\d+:\\d+)*)?");
+    private static final Pattern THROTTLED_REPLICAS = Pattern.compile("\\*|(\\d+:\\d+(,\\d+:\\d+)*+)?");
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 3_600_000;
 

@@ -92,6 +92,7 @@ final class MetadataSnapshot {
                 .host(broker.host())
                 .port(broker.port())
                 .rack(broker.rack())
+                .endpoints(broker.recordedEndpoints())
                 .features(support.toList(ClusterBrokerRecord.Feature::new))
                 .holdsLevels(support.holdsLevels())
                 .build();

@@ -54,6 +54,9 @@ final class RandomChanges {
                 .rack(random.nextBoolean() ? null : "rack-" + random.nextInt(9))
                 .directories(someBrokers().stream().map(n -> new UUID(id, n)).toList())
                 .features(List.of(new ClusterBrokerRecord.Feature("feature", (short) random.nextInt(9))))
+                .endpoints(someBrokers().stream()
+                        .map(n -> new ClusterBrokerRecord.Endpoint("LISTENER" + n, "host-" + n, 9000 + n))
+                        .toList())
                 .holdsLevels(random.nextBoolean())
                 .build();
     }

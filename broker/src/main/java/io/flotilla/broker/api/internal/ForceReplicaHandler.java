@@ -5,6 +5,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.Retry;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.ApiException;
@@ -41,12 +42,18 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     private static final int NO_TERM = -1;
 
     private final Replicas replicas;
+    private final Supplier<MetadataImage> image;
     private final Clock clock;
     private final Supplier<? extends Collection<Integer>> callers;
 
     /** @param callers the living brokers of this cluster that hold links to this one */
-    public ForceReplicaHandler(Replicas replicas, Clock clock, Supplier<? extends Collection<Integer>> callers) {
+    public ForceReplicaHandler(
+            Replicas replicas,
+            Supplier<MetadataImage> image,
+            Clock clock,
+            Supplier<? extends Collection<Integer>> callers) {
         this.replicas = replicas;
+        this.image = image;
         this.clock = clock;
         this.callers = callers;
     }
@@ -145,7 +152,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     private CompletableFuture<ForceReplicaResponse> force(RequestContext context, Replica replica) {
         boolean isEmptyMetadata = replica.id().equals(PartitionId.METADATA)
                 && replica.group().core().lastIndex() == 0;
-        String obstacle = isEmptyMetadata ? obstacleToNewMetadata() : null;
+        String obstacle = isEmptyMetadata ? obstacleToNewMetadata() : missingSnapshot(replica);
         if (obstacle == null) {
             obstacle = replica.group().core().configuration().members().isEmpty()
                     ? foundAnew(context, replica)
@@ -164,6 +171,17 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
      */
     private int lateTerm() {
         return (int) (clock.millis() / TERM_MS);
+    }
+
+    /** Why a replica of the metadata cannot lead, or null. A replica drops its old log before it copies the snapshot. */
+    private String missingSnapshot(Replica replica) {
+        long start = replica.logStartOffset();
+        return replica.id().equals(PartitionId.METADATA)
+                        && start > 0
+                        && image.get().offset() < start
+                ? "this broker has not loaded the snapshot of the cluster metadata, and may have only part of it. If that does not"
+                        + " change, stop this broker and recover from another one"
+                : null;
     }
 
     /** Why the cluster metadata must not begin anew here, or null: others would not go with it, and had to give up their data. */

@@ -26,7 +26,10 @@ class ForceDamagedReplicaTest extends DamageFixture {
                 .term(term)
                 .lastIndex(-1)
                 .build();
-        return client.ask(new ForceReplicaHandler(cluster.broker(1).replicas(), cluster.loop, List::of), 0, request);
+        return client.ask(
+                new ForceReplicaHandler(cluster.broker(1).replicas(), cluster::image, cluster.loop, List::of),
+                0,
+                request);
     }
 
     private ForceReplicaResponse recover() {

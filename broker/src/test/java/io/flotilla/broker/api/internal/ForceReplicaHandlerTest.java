@@ -43,7 +43,7 @@ class ForceReplicaHandlerTest {
 
     private CompletableFuture<ForceReplicaResponse> force(int broker, int term, long lastIndex) {
         ForceReplicaHandler handler =
-                new ForceReplicaHandler(cluster.broker(broker).replicas(), cluster.loop, List::of);
+                new ForceReplicaHandler(cluster.broker(broker).replicas(), cluster::image, cluster.loop, List::of);
         ForceReplicaRequest request = ForceReplicaRequest.builder()
                 .topicId(TestCluster.topicId(TestCluster.TOPIC))
                 .partition(0)
