@@ -268,9 +268,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- The default suite, the tests tagged "full", and more seeds. -->
+    <!-- The default suite, the tests tagged "full", Kafka's own tests, and more seeds. -->
     <profile>
       <id>full</id>
+      <modules>
+        <module>kafka-tests</module>
+      </modules>
       <properties>
         <excludedGroups/>
       </properties>

@@ -1,0 +1,102 @@
+package io.flotilla.kafkatests;
+
+import io.flotilla.broker.replica.Replica;
+import java.io.File;
+import java.util.Map;
+import java.util.Optional;
+import kafka.cluster.Partition;
+import kafka.log.LogManager;
+import kafka.server.KafkaBroker;
+import kafka.server.KafkaConfig;
+import kafka.server.ReplicaManager;
+import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
+import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.mockito.Mockito;
+import org.mockito.stubbing.Answer;
+import scala.Option;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.OptionConverters;
+
+/**
+ * Shows a Flotilla broker as the {@link KafkaBroker} that Kafka's tests stop, start and inspect. Every answer comes from the
+ * broker's real state; a method that is not listed here throws {@link UnsupportedOperationException}.
+ */
+final class BrokerFacade {
+    private BrokerFacade() {}
+
+    static KafkaBroker of(Node node, FlotillaCluster cluster) {
+        return facade(
+                KafkaBroker.class,
+                Map.of(
+                        "startup", call -> run(() -> cluster.startBroker(node.id())),
+                        "shutdown", call -> run(node::stop),
+                        "awaitShutdown", call -> run(node::stop),
+                        "isShutdown", call -> node.running().isEmpty(),
+                        // Kafka's broker stays in SHUTTING_DOWN once it has stopped.
+                        "brokerState",
+                                call -> node.running().isEmpty() ? BrokerState.SHUTTING_DOWN : BrokerState.RUNNING,
+                        "boundPort", call -> node.clientPort(),
+                        "config", call -> config(node),
+                        "logManager", call -> logManager(node),
+                        "replicaManager", call -> replicaManager(node)));
+    }
+
+    private static KafkaConfig config(Node node) {
+        return facade(KafkaConfig.class, Map.of("brokerId", call -> node.id(), "logDirs", call -> node.logDirs()));
+    }
+
+    private static LogManager logManager(Node node) {
+        return facade(
+                LogManager.class,
+                Map.of(
+                        "producerStateManagerConfig",
+                                call -> new ProducerStateManagerConfig(node.producerIdExpirationMs(), false),
+                        "getLog", call -> log(node.replica(call.getArgument(0))),
+                        "liveLogDirs",
+                                call -> CollectionConverters.asScala(
+                                        node.logDirs().stream().map(File::new).toList())));
+    }
+
+    private static ReplicaManager replicaManager(Node node) {
+        return facade(
+                ReplicaManager.class,
+                Map.of(
+                        "localLog", call -> log(node.replica(call.getArgument(0))),
+                        "onlinePartition",
+                                call -> OptionConverters.toScala(
+                                        node.replica(call.getArgument(0)).map(BrokerFacade::partition))));
+    }
+
+    private static Partition partition(Replica replica) {
+        return facade(
+                Partition.class,
+                Map.of(
+                        "leaderIdIfLocal",
+                        call -> replica.isLeading() ? Option.apply(replica.leaderId()) : Option.empty()));
+    }
+
+    private static Option<UnifiedLog> log(Optional<Replica> replica) {
+        return OptionConverters.toScala(
+                replica.map(open -> facade(UnifiedLog.class, Map.of("highWatermark", call -> open.highWatermark()))));
+    }
+
+    private static Object run(Runnable action) {
+        action.run();
+        return null;
+    }
+
+    private static <T> T facade(Class<T> type, Map<String, Answer<?>> methods) {
+        Answer<?> dispatch = call -> {
+            String name = call.getMethod().getName();
+            if (name.equals("toString")) {
+                return type.getSimpleName();
+            }
+            if (!methods.containsKey(name)) {
+                throw new UnsupportedOperationException("Flotilla has no " + type.getSimpleName() + "." + name);
+            }
+            return methods.get(name).answer(call);
+        };
+        return Mockito.mock(type, Mockito.withSettings().stubOnly().defaultAnswer(dispatch));
+    }
+}

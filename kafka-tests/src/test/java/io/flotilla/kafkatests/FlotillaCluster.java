@@ -1,0 +1,231 @@
+package io.flotilla.kafkatests;
+
+import static org.apache.kafka.test.TestUtils.waitForCondition;
+
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import kafka.server.ControllerServer;
+import kafka.server.KafkaBroker;
+import org.apache.kafka.clients.consumer.GroupProtocol;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.test.ClusterInstance;
+import org.apache.kafka.common.test.api.ClusterConfig;
+import org.apache.kafka.common.test.api.Type;
+import org.apache.kafka.server.fault.FaultHandlerException;
+import org.apache.kafka.test.TestUtils;
+
+/**
+ * Flotilla brokers in this JVM, as the cluster of one of Kafka's tests. It overrides those methods of Kafka's that look into
+ * Kafka's broker. A test may call it from several threads.
+ */
+final class FlotillaCluster implements ClusterInstance {
+    private static final long WAIT_MS = 60_000;
+
+    private final ClusterConfig config;
+    private final boolean realFiles;
+    /** By node id; empty until the cluster starts. */
+    private volatile List<Node> nodes = List.of();
+
+    private volatile boolean stopped;
+
+    FlotillaCluster(ClusterConfig config, boolean realFiles) {
+        this.config = config;
+        this.realFiles = realFiles;
+    }
+
+    @Override
+    public void start() {
+        if (started()) {
+            return;
+        }
+        List<Integer> voterPorts =
+                Stream.generate(Ports::next).limit(config.numBrokers()).toList();
+        // Kafka's helper deletes the directory when the JVM exits.
+        Path root = realFiles ? TestUtils.tempDirectory().toPath() : Path.of("/data");
+        nodes = IntStream.range(0, voterPorts.size())
+                .mapToObj(id -> {
+                    int port = Ports.next();
+                    return new Node(
+                            BrokerConfig.of(NodeProperties.of(config, id, port, voterPorts, root)),
+                            realFiles ? new JdkFileSystem() : new MemoryFileSystem(),
+                            port);
+                })
+                .toList();
+        nodes.forEach(Node::start);
+        waitForReadyBrokers();
+    }
+
+    @Override
+    public boolean started() {
+        return !nodes.isEmpty();
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        // All at once: the last ones would wait in vain for a broker to take over their partitions.
+        running().map(Broker::stop).toList().forEach(CompletableFuture::join);
+        nodes.forEach(Node::stop);
+    }
+
+    @Override
+    public boolean stopped() {
+        return stopped;
+    }
+
+    @Override
+    public void shutdownBroker(int brokerId) {
+        nodes.get(brokerId).stop();
+    }
+
+    /** Waits for the broker, as Kafka's does, except while too few run to elect a metadata leader. */
+    @Override
+    public void startBroker(int brokerId) {
+        nodes.get(brokerId).start();
+        if (2 * running().count() > nodes.size()) {
+            waitForReadyBrokers();
+        }
+    }
+
+    @Override
+    public void waitForReadyBrokers() {
+        awaitEvery("is ready", node -> node.running().stream()
+                .allMatch(broker -> broker.ready().isDone()));
+        ensureConsistentMetadata();
+    }
+
+    @Override
+    public void waitTopicCreation(String topic, int partitions) {
+        awaitEvery("knows " + partitions + " partitions of " + topic, node -> node.topic(topic)
+                .filter(info -> info.partitions() == partitions)
+                .isPresent());
+    }
+
+    @Override
+    public void waitTopicDeletion(String topic) {
+        TopicPartition first = new TopicPartition(topic, 0);
+        awaitEvery(
+                "has deleted " + topic,
+                node -> node.topic(topic).isEmpty() && node.replica(first).isEmpty() && !node.hasFiles(first));
+    }
+
+    @Override
+    public void ensureConsistentMetadata() {
+        long newest =
+                running().mapToLong(broker -> broker.image().offset()).max().orElse(-1);
+        awaitEvery("has applied metadata offset " + newest, node -> node.running().stream()
+                .allMatch(broker -> broker.image().offset() >= newest));
+    }
+
+    private void awaitEvery(String what, Predicate<Node> condition) {
+        try {
+            waitForCondition(
+                    () -> nodes.stream()
+                            .filter(node -> node.running().isPresent())
+                            .allMatch(condition),
+                    WAIT_MS,
+                    10,
+                    () -> "every running broker " + what);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("Interrupted before every running broker " + what, e);
+        }
+    }
+
+    private Stream<Broker> running() {
+        return nodes.stream().flatMap(node -> node.running().stream());
+    }
+
+    @Override
+    public ClusterConfig config() {
+        return config;
+    }
+
+    @Override
+    public Type type() {
+        return Type.CO_KRAFT;
+    }
+
+    @Override
+    public String clusterId() {
+        return running().findFirst().orElseThrow().image().clusterId();
+    }
+
+    @Override
+    public ListenerName clientListener() {
+        return config.brokerListenerName();
+    }
+
+    @Override
+    public ListenerName controllerListenerName() {
+        return config.controllerListenerName();
+    }
+
+    @Override
+    public String bootstrapServers() {
+        return nodes.stream()
+                .map(node -> NodeProperties.HOST + ":" + node.clientPort())
+                .collect(Collectors.joining(","));
+    }
+
+    @Override
+    public List<Integer> brokerBoundPorts() {
+        return nodes.stream().map(Node::clientPort).toList();
+    }
+
+    @Override
+    public Set<Integer> brokerIds() {
+        return nodes.stream().map(Node::id).collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<Integer> controllerIds() {
+        return brokerIds();
+    }
+
+    @Override
+    public Map<Integer, KafkaBroker> brokers() {
+        Map<Integer, KafkaBroker> brokers = new TreeMap<>();
+        nodes.forEach(node -> brokers.put(node.id(), BrokerFacade.of(node, this)));
+        return brokers;
+    }
+
+    @Override
+    public Set<GroupProtocol> supportedGroupProtocols() {
+        return Set.of(GroupProtocol.CLASSIC);
+    }
+
+    @Override
+    public String bootstrapControllers() {
+        throw new UnsupportedOperationException("Flotilla has no separate controllers");
+    }
+
+    @Override
+    public Map<Integer, ControllerServer> controllers() {
+        throw new UnsupportedOperationException("Flotilla has no separate controllers");
+    }
+
+    @Override
+    public Optional<FaultHandlerException> firstFatalException() {
+        throw new UnsupportedOperationException("Flotilla has no FaultHandler");
+    }
+
+    @Override
+    public Optional<FaultHandlerException> firstNonFatalException() {
+        throw new UnsupportedOperationException("Flotilla has no FaultHandler");
+    }
+}
