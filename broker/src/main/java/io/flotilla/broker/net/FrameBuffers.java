@@ -10,10 +10,12 @@ final class FrameBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int READS_PER_TURN = 4;
 
     private final FrameReader reader;
+    private final ReadGate gate;
 
-    FrameBuffers(FrameReader reader) {
+    FrameBuffers(FrameReader reader, ReadGate gate) {
         super(READS_PER_TURN);
         this.reader = reader;
+        this.gate = gate;
     }
 
     @Override
@@ -22,6 +24,7 @@ final class FrameBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
         return new MaxMessageHandle() {
             @Override
             public ByteBuf allocate(ByteBufAllocator allocator) {
+                gate.beforeRead();
                 return reader.nextBuffer(allocator);
             }
 

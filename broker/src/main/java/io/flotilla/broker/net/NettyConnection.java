@@ -38,6 +38,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     private final NettyLoop loop;
     private final ConnectionHandler handler;
     private final FrameReader reader;
+    private final ReadGate gate;
     /** Nanoseconds without a byte in either direction after which the connection is closed; 0 for never. */
     private final long maxIdleNanos;
 
@@ -79,6 +80,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         this.loop = loop;
         this.handler = handler;
         this.reader = reader;
+        this.gate = new ReadGate(channel);
         this.maxIdleNanos = TimeUnit.MILLISECONDS.toNanos(maxIdleMs);
         this.logThrottle = logThrottle;
         this.lastActivity = nanoTime();
@@ -89,6 +91,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
                 ? address.getHostString()
                 : address.getAddress().getHostAddress();
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
+    }
+
+    ReadGate gate() {
+        return gate;
     }
 
     @Override
@@ -137,7 +143,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
                 // In a turn of its own: the caller may be in the middle of something, and frames may be waiting here.
                 loop.execute(this::resume);
             } else {
-                channel.config().setAutoRead(false);
+                gate.stop();
             }
         }
     }
@@ -207,6 +213,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof ReadGate.StoppedException) {
+            return;
+        }
         if (cause instanceof IOException) {
             abort(new Closed(Closed.Cause.REMOTE, String.valueOf(cause.getMessage())));
         } else {
@@ -248,7 +257,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             }
             flush();
             // Only now, and only if no delivery has stopped reading again.
-            channel.config().setAutoRead(reading);
+            if (reading) {
+                gate.resume();
+            }
         }
     }
 

@@ -216,13 +216,15 @@ public final class NettyNetwork implements Network {
             long maxIdleMs) {
         scheduler.channels().add(channel);
         FrameReader reader = new FrameReader(maxFrameBytes);
+        NettyConnection connection =
+                new NettyConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle);
         channel.config().setTcpNoDelay(true);
         channel.config().setKeepAlive(true);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
-        channel.config().setRecvByteBufAllocator(new FrameBuffers(reader));
+        channel.config().setRecvByteBufAllocator(new FrameBuffers(reader, connection.gate()));
         channel.config().setWriteBufferWaterMark(WATER_MARKS);
         channel.config().setMessageSizeEstimator(FileParts.SIZES);
-        channel.pipeline().addLast(new NettyConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle));
+        channel.pipeline().addLast(connection);
     }
 
     private record BoundListener(Channel channel) implements Listener {

@@ -183,6 +183,62 @@ class NettyFramesTest extends NettyNetworkFixture {
 
     @ParameterizedTest
     @MethodSource("transports")
+    void muchThatCameBeforeTheEndStaysInTheSocketUntilReadingResumes(NettyTransport transport) throws IOException {
+        Recorder server = sendMuchToAHandlerThatStops(transport);
+        sockets.get(0).close();
+        for (int taken = 1; taken < 10; taken++) {
+            int expected = taken;
+            Await.until("delivered", () -> server.frames.size() >= expected);
+            awaitIdleLoop(server.connection);
+            assertThat(server.frames.size()).isEqualTo(taken);
+            server.connection.setReading(true);
+        }
+        Await.until("closed", () -> {
+            server.connection.setReading(true);
+            return server.closed != null;
+        });
+        assertThat(server.frames.size()).as(server.closed.detail()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
+    void aConnectionWithMuchLeftInItsSocketCanBeClosed(NettyTransport transport) throws IOException {
+        Recorder server = sendMuchToAHandlerThatStops(transport);
+        sockets.get(0).close();
+        awaitIdleLoop(server.connection);
+        server.connection.setReading(true);
+        server.connection.close();
+        Await.until("closed", () -> server.closed != null);
+        assertThat(server.closed.detail()).isEqualTo("closed by this side");
+    }
+
+    /** Sends 100 frames, which fit the receiving socket. The handler stops reading after each. */
+    private Recorder sendMuchToAHandlerThatStops(NettyTransport transport) throws IOException {
+        Recorder server = new Recorder((connection, frame) -> {
+            connection.setReading(false);
+            frame.release();
+        });
+        serve(transport, new NetworkLimits(100, 100, 600_000, 100, -1, 1 << 20), server);
+        ByteBuffer frames = ByteBuffer.allocate(100 * 8_000);
+        for (int i = 0; i < 100; i++) {
+            frames.putInt(i * 8_000, 8_000 - Integer.BYTES);
+        }
+        dial().getOutputStream().write(frames.array());
+        Await.until("delivered", () -> !server.frames.isEmpty());
+        return server;
+    }
+
+    /** Lets the connection's loop poll its sockets a few times. */
+    private static void awaitIdleLoop(Connection connection) {
+        for (int i = 0; i < 3; i++) {
+            CompletableFuture<Void> turn = new CompletableFuture<>();
+            connection.loop().schedule(() -> turn.complete(null), 1);
+            turn.join();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
     void framesFromOtherThreadsArriveInEachThreadsOrder(NettyTransport transport) throws Exception {
         Recorder server = new Recorder();
         serve(transport, LIMITS, server);
