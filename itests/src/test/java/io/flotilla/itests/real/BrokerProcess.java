@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * One broker in a JVM of its own, with this test's class path. Its directory holds {@code server.properties}, {@code data} and
+ * One broker in a JVM of its own, with this test's class path unless another release is installed. Its directory holds {@code server.properties}, {@code data} and
  * {@code flotilla.log}, to which every start appends.
  */
 final class BrokerProcess {
@@ -28,6 +28,7 @@ final class BrokerProcess {
 
     private final Path home;
     private final Site site;
+    private Release release = Release.PRESENT;
     private Process process;
     private boolean wanted;
 
@@ -77,6 +78,11 @@ final class BrokerProcess {
                         .collect(Collectors.joining()));
     }
 
+    /** Sets the release that it runs from its next start on. */
+    void install(Release other) {
+        release = other;
+    }
+
     void start() throws IOException {
         if (isRunning()) {
             throw new IllegalStateException("it runs already, as process " + pid());
@@ -91,7 +97,7 @@ final class BrokerProcess {
                 "-Dio.netty.leakDetection.level=" + LEAK_DETECTION,
                 "-Dlogback.configurationFile=logback.xml",
                 "-cp",
-                System.getProperty("java.class.path"),
+                release.classPath(),
                 "io.flotilla.broker.cli.Flotilla",
                 "start",
                 home.resolve("server.properties").toString()));
@@ -113,10 +119,15 @@ final class BrokerProcess {
 
     /** Ends it with SIGTERM and returns its exit code. */
     int stop() throws InterruptedException {
-        wanted = false;
         process.destroy();
+        return awaitExit();
+    }
+
+    /** Waits until it has ended and returns its exit code. */
+    int awaitExit() throws InterruptedException {
+        wanted = false;
         if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-            throw new AssertionError("it did not stop within " + STOP_SECONDS + " s of SIGTERM");
+            throw new AssertionError("it did not stop within " + STOP_SECONDS + " s");
         }
         return process.exitValue();
     }

@@ -12,7 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -97,6 +99,37 @@ final class Clients {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             return poll(consumer, count);
+        }
+    }
+
+    /** Reads all that a topic holds now, without a group. */
+    List<ConsumerRecord<String, String>> consumeAll(String topic) {
+        try (KafkaConsumer<String, String> consumer = consumer(Map.of())) {
+            List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
+                    .map(info -> new TopicPartition(topic, info.partition()))
+                    .toList();
+            consumer.assign(partitions);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+            List<ConsumerRecord<String, String>> records = new ArrayList<>();
+            long deadline = System.nanoTime() + Await.SOON.toNanos();
+            while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new AssertionError(topic + " was not read up to " + ends);
+                }
+                consumer.poll(POLL).forEach(records::add);
+            }
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+            return records;
+        }
+    }
+
+    /** The finalized {@code flotilla.version} that a broker reports. */
+    int formatVersion(int broker) throws Exception {
+        try (Admin admin = admin()) {
+            return get(admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker)).featureMetadata())
+                    .finalizedFeatures()
+                    .get("flotilla.version")
+                    .maxVersionLevel();
         }
     }
 

@@ -63,6 +63,11 @@ public final class ProcessCluster implements AutoCloseable {
         return start(Site.onLoopback(count), voters, directory, properties);
     }
 
+    /** Returns a cluster of voters on loopback, none of which runs yet; see {@link #startBroker(int, Release, Map)}. */
+    static ProcessCluster stopped(int count, Path directory) {
+        return new ProcessCluster(Site.onLoopback(count), directory, count);
+    }
+
     private static ProcessCluster start(List<Site> sites, int voters, Path directory, Map<String, String> properties) {
         ProcessCluster cluster = new ProcessCluster(sites, directory, voters);
         try {
@@ -180,6 +185,18 @@ public final class ProcessCluster implements AutoCloseable {
     /** Starts a broker that is not running. */
     public void startBroker(int id) throws IOException {
         broker(id).start();
+    }
+
+    /** Starts a broker that is not running with another release, and these properties beside those of a test cluster. */
+    void startBroker(int id, Release release, Map<String, String> properties) throws IOException {
+        broker(id).install(release);
+        broker(id).writeProperties(properties(id, properties));
+        startBroker(id);
+    }
+
+    /** Waits until a broker ends by itself and returns its exit code. */
+    int awaitExit(int id) throws InterruptedException {
+        return broker(id).awaitExit();
     }
 
     /** Empties the log directory of a broker that does not run. */

@@ -1,0 +1,63 @@
+package io.flotilla.itests.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.log.inspect.Problem;
+import io.flotilla.log.inspect.Verifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The present code opens a data directory of every format version and serves all of it. {@link FixtureWriter} wrote them. */
+final class FixtureTest {
+    static final Path FIXTURES = Path.of("src", "test", "resources", "fixtures");
+
+    static IntStream formatVersions() {
+        return IntStream.rangeClosed(Feature.FORMAT.lowest(), 1);
+    }
+
+    @ParameterizedTest(name = "format version {0}")
+    @MethodSource("formatVersions")
+    void opensWholeAndTakesNewRecords(int formatVersion) throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-" + formatVersion))) {
+            unzip(formatVersion, cluster.data(1));
+            cluster.startBroker(1, Release.PRESENT, Fixture.PROPERTIES);
+            cluster.awaitReady();
+            Clients clients = new Clients(cluster.bootstrap());
+
+            new Fixture(clients).assertWhole();
+            assertThat(clients.formatVersion(1)).isEqualTo(Feature.FORMAT.highest());
+            assertThat(clients.produce(new TopicPartition("codec-lz4", 0), "new")
+                            .get(0)
+                            .offset())
+                    .isEqualTo(Fixture.RECORDS);
+
+            assertThat(cluster.stop(1)).isZero();
+            cluster.assertLogsClean();
+            List<Problem> problems = new ArrayList<>();
+            new Verifier(new JdkFileSystem(), problems::add).verify(cluster.data(1));
+            assertThat(problems).isEmpty();
+        }
+    }
+
+    static void unzip(int formatVersion, Path directory) throws IOException {
+        Path zip = FIXTURES.resolve("format-" + formatVersion + ".zip");
+        try (ZipInputStream in = new ZipInputStream(Files.newInputStream(zip))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(in, file);
+            }
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.flotilla.itests.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/**
+ * Has a release write a {@link Fixture}, and zips its data directory. Runs only on request, from the root of the repository:
+ *
+ * <pre>
+ * mvn verify -pl itests -am -Dtest=FixtureWriter -Dsurefire.failIfNoSpecifiedTests=false \
+ *     -Dflotilla.fixture=format-1 -Dflotilla.fixture.commit=6ee6c6c9
+ * </pre>
+ *
+ * Without a commit, the present code writes it.
+ */
+@EnabledIfSystemProperty(named = "flotilla.fixture", matches = ".+")
+final class FixtureWriter {
+    @Test
+    void write() throws Exception {
+        String commit = System.getProperty("flotilla.fixture.commit");
+        Release release = commit == null ? Release.PRESENT : Release.build(commit);
+        Map<String, String> properties = new HashMap<>(Fixture.PROPERTIES);
+        properties.put("log.cleaner.backoff.ms", "200");
+        try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-writer"))) {
+            Fixture fixture = new Fixture(new Clients(cluster.bootstrap()));
+            // Two starts, so that every log has two terms.
+            cluster.startBroker(1, release, properties);
+            cluster.awaitReady();
+            fixture.writeFirstHalf();
+            assertThat(cluster.stop(1)).isZero();
+            cluster.startBroker(1);
+            cluster.awaitReady();
+            fixture.writeSecondHalf();
+            fixture.assertWhole();
+            assertThat(cluster.stop(1)).isZero();
+            cluster.assertLogsClean();
+            zip(cluster.data(1), FixtureTest.FIXTURES.resolve(System.getProperty("flotilla.fixture") + ".zip"));
+        }
+    }
+
+    private static void zip(Path directory, Path zip) throws IOException {
+        Files.createDirectories(zip.getParent());
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip));
+                Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                out.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
+                Files.copy(file, out);
+            }
+        }
+    }
+}
