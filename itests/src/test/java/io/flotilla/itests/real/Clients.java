@@ -126,7 +126,8 @@ final class Clients {
     /** The finalized {@code flotilla.version} that a broker reports. */
     int formatVersion(int broker) throws Exception {
         try (Admin admin = admin()) {
-            return get(admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker)).featureMetadata())
+            return get(admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker))
+                            .featureMetadata())
                     .finalizedFeatures()
                     .get("flotilla.version")
                     .maxVersionLevel();

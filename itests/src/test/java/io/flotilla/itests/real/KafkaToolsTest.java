@@ -306,11 +306,16 @@ final class KafkaToolsTest {
         try (ProcessCluster cluster = ProcessCluster.start(1, TestDirectory.empty("tool-features"), held)) {
             Command features = tool(TOOLS + "FeatureCommand").and("--bootstrap-server", cluster.bootstrap());
             assertThat(features.and("describe").run().orFail().output().replaceAll(" +", " "))
-                    .contains("flotilla.version SupportedMinVersion: 1 SupportedMaxVersion: 2 FinalizedVersionLevel: 1 Epoch: 0")
+                    .contains(
+                            "flotilla.version SupportedMinVersion: 1 SupportedMaxVersion: 2 FinalizedVersionLevel: 1 Epoch: 0")
                     .containsPattern("metadata.version .* FinalizedVersionLevel: 4.3-IV0 ");
-            assertThat(features.and("upgrade", "--feature", "flotilla.version=2").run().orFail().output())
+            assertThat(features.and("upgrade", "--feature", "flotilla.version=2")
+                            .run()
+                            .orFail()
+                            .output())
                     .contains("flotilla.version was upgraded to 2.");
-            Await.until("the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 2);
+            Await.until(
+                    "the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 2);
         }
     }
 

@@ -46,7 +46,8 @@ record Release(String classPath) {
             Optional<Path> lib = paths.filter(path -> path.endsWith("lib")
                             && path.getParent().getFileName().toString().startsWith("flotilla-"))
                     .findFirst();
-            return lib.orElseThrow(() -> new AssertionError("No distribution under " + home + "; delete the directory"));
+            return lib.orElseThrow(
+                    () -> new AssertionError("No distribution under " + home + "; delete the directory"));
         }
     }
 }

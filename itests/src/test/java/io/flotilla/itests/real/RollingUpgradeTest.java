@@ -134,7 +134,8 @@ final class RollingUpgradeTest {
     void levelsRiseOnceTheLastBrokerIsUpgraded() throws Exception {
         startPreviousRelease("rolling-automatic");
         try {
-            // The metadata leader goes last, so it records the others without their levels and they must register again.
+            // The metadata leader goes last, so it records the others without their levels and they must register
+            // again.
             int leader = get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
             roll(Release.PRESENT, Map.of(), leader % 3 + 1, (leader + 1) % 3 + 1);
             assertThat(clients.formatVersion(leader % 3 + 1)).isEqualTo(1);
@@ -158,7 +159,8 @@ final class RollingUpgradeTest {
             get(admin.createTopics(List.of(new NewTopic(topic, 1, (short) 3))).all());
             topics.add(topic);
             int enough = load.acknowledged().size() + PER_SECOND;
-            Await.until("more records are acknowledged", () -> load.acknowledged().size() >= enough);
+            Await.until(
+                    "more records are acknowledged", () -> load.acknowledged().size() >= enough);
         }
     }
 
