@@ -284,7 +284,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <flotilla.sim.seeds>2000</flotilla.sim.seeds>
+                <flotilla.full>true</flotilla.full>
               </systemPropertyVariables>
             </configuration>
           </plugin>
@@ -324,6 +324,9 @@
     <!-- The simulator at length: hours. -->
     <profile>
       <id>sim</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -19,6 +19,14 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- As bin/flotilla runs the simulator: pauses do not matter in virtual time, throughput does. -->
+          <argLine>-Xmx1g -XX:+UseParallelGC</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <!-- No library of an older build may stay beside the new ones. Brokers that run from the files keep them: deleted

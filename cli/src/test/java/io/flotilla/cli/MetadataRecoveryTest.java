@@ -29,6 +29,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +124,7 @@ class MetadataRecoveryTest extends CommandFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"bit", "segment", "log", "bit and votes"})
+    @Tag("full")
     void topicsComeBackFromTheirLogs(String lost) throws IOException, StartException {
         run("topic", "create", "orders", "--partitions", "2", "-b", address);
         produce("a");

@@ -20,6 +20,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damage below the commit point is found, never served, and repaired from a replica that has the same entries. */
@@ -182,6 +183,7 @@ class RepairTest {
 
     /** Also where the repair of the file's last sector is interrupted, which cuts it off first. */
     @Test
+    @Tag("full")
     void aBadSectorIsRepairedBeforeTheLogIsOpened() throws IOException {
         good = withSegmentsOf(16 << 10);
         for (int operation = 0; operation < 12; operation++) {

@@ -12,7 +12,7 @@ public final class Seeds {
     private Seeds() {}
 
     static LongStream few() {
-        return seeds(2);
+        return seeds(Boolean.getBoolean("flotilla.full") ? 2 : 1);
     }
 
     static LongStream one() {

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SeedsTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
-    private static final long COUNT = Long.getLong("flotilla.sim.seeds", 500);
+    private static final long COUNT =
+            Long.getLong("flotilla.sim.seeds", Boolean.getBoolean("flotilla.full") ? 2000 : 60);
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();

@@ -6,14 +6,16 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The simulator catches brokers with one thing wrong, those that show soon in every build. {@code -Dflotilla.sim.variants=all},
+ * The simulator catches brokers with one thing wrong, those that show soon in the full suite. {@code -Dflotilla.sim.variants=all},
  * or names with commas between them, looks for others, in as many seeds as it takes up to {@link #MOST_SEEDS}.
  */
+@Tag("full")
 class WrongVariantsTest {
     private static final int MOST_SEEDS = 2_000;
     private static final String ASKED_FOR = System.getProperty("flotilla.sim.variants", "");

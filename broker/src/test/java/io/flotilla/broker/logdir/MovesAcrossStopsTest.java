@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,6 +171,7 @@ class MovesAcrossStopsTest {
 
     /** Power goes at any step of some requests: each replica is where the last answered one said, or one that was not. */
     @Test
+    @Tag("full")
     void aPowerLossAtAnyStepForgetsNothingThatWasAnswered() throws IOException {
         List<Request> requests = List.of(
                 new Request(FIRST, "/data2"),

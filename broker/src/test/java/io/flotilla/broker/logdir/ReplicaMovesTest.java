@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -266,6 +267,7 @@ class ReplicaMovesTest {
     }
 
     @Test
+    @Tag("full")
     void aMoveThatCannotOpenFilesAtAnyStepIsGivenUpOrComesToItsEnd() throws IOException {
         boolean sawGivenUp = false;
         boolean sawWaited = false;

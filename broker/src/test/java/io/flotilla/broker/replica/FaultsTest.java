@@ -124,7 +124,8 @@ class FaultsTest {
 
     static LongStream seeds() {
         long first = Long.getLong("flotilla.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("flotilla.seeds", 20));
+        return LongStream.range(
+                first, first + Integer.getInteger("flotilla.seeds", Boolean.getBoolean("flotilla.full") ? 20 : 5));
     }
 
     @ParameterizedTest

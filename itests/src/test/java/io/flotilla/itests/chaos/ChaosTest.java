@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Each fault once or a few times, under load, and the history checked. {@code -Dflotilla.chaos.seconds=N} makes each test go on for
  * at least so long, {@code -Dflotilla.chaos.seed=N} draws other victims, {@code -Dflotilla.chaos.faults=a,b} has just these happen.
  */
+@Tag("full")
 final class ChaosTest {
     private static final long SEED = Long.getLong("flotilla.chaos.seed", 1);
     private static final long SECONDS = Long.getLong("flotilla.chaos.seconds", 0);

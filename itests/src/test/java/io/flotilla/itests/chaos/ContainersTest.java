@@ -11,6 +11,7 @@ import io.flotilla.itests.real.TestDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
 
@@ -19,6 +20,7 @@ import org.testcontainers.DockerClientFactory;
  * engine, the distribution that {@code mvn package} makes, and the image's base: {@code FLOTILLA_BASE_IMAGE} in the environment names one
  * that is there, for where none can be pulled.
  */
+@Tag("full")
 final class ContainersTest {
     private static final int BROKERS = 3;
     private static final int PARTITIONS = 6;

@@ -25,6 +25,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compacted topics on brokers that run, are away, are killed, as clients see them. */
@@ -208,6 +209,7 @@ final class CompactionTest {
     }
 
     @Test
+    @Tag("full")
     void committedOffsetsStaySmall() throws Exception {
         clients.createTopic(TOPIC, 1);
         try (KafkaConsumer<String, String> consumer = clients.consumer(Map.of("group.id", "busy"))) {

@@ -29,6 +29,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -64,6 +65,7 @@ final class DamageTest {
     }
 
     @Test
+    @Tag("full")
     void damageFoundAtStartIsRepairedBeforeTheReplicaOpens() throws Exception {
         TopicPartition damaged = fill("found-at-start");
         TopicPartition healthy = fill("healthy");
@@ -86,6 +88,7 @@ final class DamageTest {
 
     /** What the others have left of it does not fit in where the damage is. */
     @Test
+    @Tag("full")
     void aLogThatOthersHaveCompactedIsCopiedAnewWhenItIsFoundDamagedAtStart() throws Exception {
         TopicPartition damaged = fill("copied-anew", List.of(DAMAGED_BROKER, 1, 3), Map.of("segment.bytes", "16384"));
         TopicPartition other = fill("healthy-too");
@@ -187,6 +190,7 @@ final class DamageTest {
 
     /** Neither the first segment nor the last is ever read by anybody: a follower's, all of it committed. */
     @Test
+    @Tag("full")
     void aScrubRepairsWhatNobodyReads() throws Exception {
         TopicPartition damaged =
                 fill("found-by-scrub", List.of(1, DAMAGED_BROKER, 3), Map.of("segment.bytes", "16384"));
@@ -233,6 +237,7 @@ final class DamageTest {
 
     /** Nobody can mend it, and what comes behind the damage is given up only when somebody says so. */
     @Test
+    @Tag("full")
     void theOnlyReplicaGoesOnWithWhatComesBeforeTheDamage() throws Exception {
         TopicPartition damaged = fill("only-one", List.of(DAMAGED_BROKER), Map.of());
         awaitCommitMarks(fill("healthy-as-well"));
@@ -270,6 +275,7 @@ final class DamageTest {
 
     /** Who may have forgotten its votes does not vote, until its leaders have taken it in anew; then it may even lead. */
     @Test
+    @Tag("full")
     void aBrokerWithADamagedJournalOfVotesStartsAndIsTakenInAnew() throws Exception {
         TopicPartition partition = fill("votes-lost");
         assertThat(cluster.stop(DAMAGED_BROKER)).isZero();

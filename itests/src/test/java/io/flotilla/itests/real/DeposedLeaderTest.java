@@ -17,12 +17,14 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A leader is halted (SIGSTOP) with a question waiting to be read; another one takes over and acknowledges more. When the
  * first goes on, it still believes that it leads, and finds the question before it finds out.
  */
+@Tag("full")
 final class DeposedLeaderTest {
     private static final short VERSION = 7;
     private static final int ROUNDS = 2;

@@ -16,6 +16,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ class DiskFullTest {
     /** Who is short of space lets others lead, and goes on following. */
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    @Tag("full")
     void whoHasRoomLeadsInPlaceOfWhoHasNone() throws Exception {
         try (MemoryCluster cluster = new MemoryCluster(3)) {
             cluster.start();

@@ -22,6 +22,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -70,6 +71,7 @@ final class FailoverTest {
     }
 
     @Test
+    @Tag("full")
     void eachBrokerIsRestartedInTurn() throws Exception {
         Duration gap = survives("restarted", load -> {
             for (int id = 1; id <= cluster.brokers(); id++) {
@@ -84,6 +86,7 @@ final class FailoverTest {
     }
 
     @Test
+    @Tag("full")
     void eachBrokerIsHaltedInTurn() throws Exception {
         Duration gap = survives("halted", load -> {
             for (int id = 1; id <= cluster.brokers(); id++) {
@@ -97,6 +100,7 @@ final class FailoverTest {
     }
 
     @Test
+    @Tag("full")
     void allBrokersAreKilledAtOnce() throws Exception {
         survives("all-killed", load -> {
             for (int id = 1; id <= cluster.brokers(); id++) {

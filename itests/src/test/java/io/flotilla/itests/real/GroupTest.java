@@ -22,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ final class GroupTest {
     }
 
     @Test
+    @Tag("full")
     void aMemberThatVanishesIsReplacedAfterItsSessionTimeout(Clients clients) throws Exception {
         clients.createTopic("vanish", 2);
         try (PollingMember stays = PollingMember.of(clients, "vanish", "vanish", QUICK)) {

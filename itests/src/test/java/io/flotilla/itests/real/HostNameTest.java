@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers that know each other by name. */
+@Tag("full")
 class HostNameTest {
     /** Less than the 30 s for which a JVM remembers an address unless told otherwise. */
     private static final Duration PROMPTLY = Duration.ofSeconds(15);

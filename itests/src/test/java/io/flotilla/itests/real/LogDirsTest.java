@@ -24,6 +24,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.LogDirNotFoundException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers with two log directories each, real tools that look into them, and directories that fail and come back. */
@@ -96,6 +97,7 @@ final class LogDirsTest {
     }
 
     @Test
+    @Tag("full")
     void kafkasToolsMoveReplicasBetweenDirectories() throws Exception {
         clients.createTopic("moved", PARTITIONS);
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -175,6 +177,7 @@ final class LogDirsTest {
     }
 
     @Test
+    @Tag("full")
     void whatCannotBeMovedIsSaid() throws Exception {
         clients.createTopic("stays", 1);
         TopicPartitionReplica replica = new TopicPartitionReplica("stays", 0, 1);
@@ -238,6 +241,7 @@ final class LogDirsTest {
     }
 
     @Test
+    @Tag("full")
     void aBrokerStartsWithoutADirectoryAndStopsWithoutTheMetadata() throws Exception {
         clients.createTopic("spread", PARTITIONS);
         cluster.kill(2);

@@ -17,9 +17,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many partitions and many connections at once, on three brokers with 512 MB of heap each. */
+@Tag("full")
 final class ManyTest {
     private static final String TOPIC = "many";
     private static final int PARTITIONS = 300;

@@ -20,6 +20,7 @@ import org.apache.kafka.common.errors.DuplicateVoterException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who votes on the metadata of a cluster of four real brokers, of which three begin with a vote. */
@@ -82,6 +83,7 @@ final class MetadataVotersTest {
     }
 
     @Test
+    @Tag("full")
     void kafkaMetadataQuorum() {
         Command tool = KafkaToolsTest.tool("org.apache.kafka.tools.MetadataQuorumCommand")
                 .and("--bootstrap-server", clients.bootstrap(), "describe");
@@ -118,6 +120,7 @@ final class MetadataVotersTest {
     }
 
     @Test
+    @Tag("full")
     void aBrokerWhoseDiskIsWipedComesBackByItself() throws Exception {
         TopicPartition partition = new TopicPartition("wiped", 0);
         try (Admin admin = clients.admin()) {

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Java consumers that say in which rack they are (KIP-392), with three brokers in a rack each, whose leaders hold leases. */
@@ -103,6 +104,7 @@ final class NearestReplicaTest {
     }
 
     @Test
+    @Tag("full")
     void aConsumerGoesBackToTheLeaderWhenItsReplicaDies() throws Exception {
         clients.createTopic("mortal", 1);
         TopicPartition partition = new TopicPartition("mortal", 0);

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code flotilla partition} against brokers that run, and that do not. */
@@ -47,6 +48,7 @@ final class PartitionToolsTest {
     }
 
     @Test
+    @Tag("full")
     void explainFollowsAPartitionFromHealthToTheLossOfItsMajority() throws Exception {
         clients.createTopic("orders", 1);
         clients.produce(ORDERS, "a", "b", "c");
@@ -128,6 +130,7 @@ final class PartitionToolsTest {
     }
 
     @Test
+    @Tag("full")
     void aSurvivorThatStartsAloneIsRecoveredMetadataFirst() throws Exception {
         clients.createTopic("orders", 1);
         clients.produce(ORDERS, Clients.numbered("order", 100));
@@ -150,6 +153,7 @@ final class PartitionToolsTest {
 
     /** What it knows of the cluster's metadata has no place in what the survivor went on with. */
     @Test
+    @Tag("full")
     void aBrokerThatTheClusterWentOnWithoutEndsAndSaysHowItComesBack() throws Exception {
         clients.createTopic("orders", 1);
         assertThat(cluster.stop(1)).isZero();

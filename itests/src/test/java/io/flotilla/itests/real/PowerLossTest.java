@@ -21,10 +21,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Power goes on all brokers at once, again and again: what was acknowledged is there afterwards, once and in order. */
+@Tag("full")
 class PowerLossTest {
     private static final String TOPIC = "power";
     private static final int PARTITIONS = 6;

@@ -26,6 +26,7 @@ import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -110,6 +111,7 @@ final class ReassignmentTest {
     }
 
     @Test
+    @Tag("full")
     void aMoveToADeadBrokerShowsAndIsCancelled() throws Exception {
         create("stuck", 1, List.of(1, 2, 3));
         TopicPartition partition = new TopicPartition("stuck", 0);
@@ -134,6 +136,7 @@ final class ReassignmentTest {
     }
 
     @Test
+    @Tag("full")
     void kafkaReassignPartitions() throws Exception {
         create("tool-moved", 2, List.of(1, 2, 3));
         Path directory = TestDirectory.empty("reassign-tool");

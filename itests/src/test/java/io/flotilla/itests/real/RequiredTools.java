@@ -29,8 +29,8 @@ public final class RequiredTools implements TestExecutionExceptionHandler, Lifec
     }
 
     private static Throwable outcome(ExtensionContext context, Throwable thrown) {
-        boolean required =
-                context.getConfigurationParameter(PROPERTY, Boolean::parseBoolean).orElse(false);
+        boolean required = context.getConfigurationParameter(PROPERTY, Boolean::parseBoolean)
+                .orElse(false);
         if (required && thrown instanceof TestAbortedException) {
             return new AssertionError(PROPERTY + " forbids skipping this test. " + thrown.getMessage(), thrown);
         }

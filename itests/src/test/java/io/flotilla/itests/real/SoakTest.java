@@ -18,12 +18,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Retention, compaction and rolling restarts under load. At the end nothing acknowledged is missing, replicas are equal, and
  * brokers hold no more memory and no more files than they did. Half a minute in every build; {@code mvn -Psoak verify} has half an hour.
  */
+@Tag("full")
 final class SoakTest {
     private static final Duration LENGTH = Duration.ofSeconds(Integer.getInteger("flotilla.soak.seconds", 24));
     private static final int BROKERS = 3;

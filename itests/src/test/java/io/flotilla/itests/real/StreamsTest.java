@@ -9,6 +9,8 @@ import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -37,8 +39,11 @@ final class StreamsTest {
                         Map.of("to", String.valueOf(2 * run * LINES), "be", String.valueOf(2 * run * LINES));
                 KafkaStreams application = start(clients, "run-" + run);
                 try {
-                    for (int line = 0; line < LINES; line++) {
-                        clients.produce(new TopicPartition("lines", line % PARTITIONS), "to be to be");
+                    try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
+                        for (int line = 0; line < LINES; line++) {
+                            producer.send(new ProducerRecord<>("lines", line % PARTITIONS, null, "to be to be"))
+                                    .get();
+                        }
                     }
                     Await.until("run " + run + " has counted all words", () -> {
                         for (ConsumerRecord<String, String> total : consumer.poll(Duration.ofMillis(100))) {

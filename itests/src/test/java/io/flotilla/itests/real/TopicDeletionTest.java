@@ -23,12 +23,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Topics are deleted and made anew under the same name while clients use them and brokers come and go. Topic ids keep them
  * apart: nothing of an old one shows in a new one, and its files go in the end.
  */
+@Tag("full")
 final class TopicDeletionTest {
     private static ProcessCluster cluster;
     private static Clients clients;

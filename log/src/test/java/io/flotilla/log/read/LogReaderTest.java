@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class LogReaderTest {
     private static final int MOST_OPEN = 100;
 
     @Test
+    @Tag("full")
     void manySegmentsAreReadWithFewOpenFiles(@TempDir Path directory) throws IOException {
         FileSystem real = new JdkFileSystem();
         ByteBuf batch = Batches.records(Compression.NONE, 100, 1);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -155,6 +156,7 @@ class ForceReplicaHandlerTest {
     }
 
     @Test
+    @Tag("full")
     void theOnlyReplicaOnAnEmptyDiskBeginsAnewWhenSomebodySaysSo() {
         cluster.reassign(1);
         cluster.await(() -> !cluster.assignment().isPending());
@@ -171,6 +173,7 @@ class ForceReplicaHandlerTest {
     }
 
     @Test
+    @Tag("full")
     void aPartitionThatHasLostAllItsDisksBeginsAnewAndTakesInTheOthersAgain() {
         cluster.stopAll();
         for (int broker = 1; broker <= 3; broker++) {
