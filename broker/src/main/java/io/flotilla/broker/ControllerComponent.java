@@ -3,6 +3,7 @@ package io.flotilla.broker;
 import io.flotilla.broker.api.admin.AddRaftVoterHandler;
 import io.flotilla.broker.api.admin.AlterConfigsHandler;
 import io.flotilla.broker.api.admin.AlterPartitionReassignmentsHandler;
+import io.flotilla.broker.api.admin.BrokerLoggers;
 import io.flotilla.broker.api.admin.CreatePartitionsHandler;
 import io.flotilla.broker.api.admin.CreateTopicsHandler;
 import io.flotilla.broker.api.admin.DeleteTopicsHandler;
@@ -25,6 +26,7 @@ import io.flotilla.broker.controller.MetadataSnapshotter;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.LogLevels;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -118,7 +120,8 @@ final class ControllerComponent implements Component {
                 new ListPartitionReassignmentsHandler(leader),
                 new AssignmentReachedHandler(leader),
                 new AlterConfigsHandler(leader),
-                new IncrementalAlterConfigsHandler(leader),
+                new IncrementalAlterConfigsHandler(
+                        leader, new BrokerLoggers(parts.config().nodeId(), LogLevels.find())),
                 new AddRaftVoterHandler(leader, voterChanges),
                 new RemoveRaftVoterHandler(leader, voterChanges),
                 new DescribeQuorumHandler(metadata, parts::metadataReplica, clock),

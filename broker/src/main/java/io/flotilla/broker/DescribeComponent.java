@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.api.admin.BrokerLoggers;
 import io.flotilla.broker.api.admin.DescribeClusterHandler;
 import io.flotilla.broker.api.admin.DescribeConfigsHandler;
 import io.flotilla.broker.api.admin.DescribeTopicPartitionsHandler;
@@ -10,6 +11,7 @@ import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.env.LogLevels;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
@@ -38,7 +40,8 @@ final class DescribeComponent implements Component {
                 parts.upToDate(new DescribeClusterHandler(view)),
                 parts.upToDate(new DescribeTopicPartitionsHandler(
                         view, config.get(BrokerProperties.MAX_DESCRIBED_PARTITIONS))),
-                parts.upToDate(new DescribeConfigsHandler(config, parts.metadata())),
+                parts.upToDate(new DescribeConfigsHandler(
+                        config, parts.metadata(), new BrokerLoggers(config.nodeId(), LogLevels.find()))),
                 parts.upToDate(new ListConfigResourcesHandler(view)));
     }
 }

@@ -9,6 +9,7 @@ package io.flotilla.broker.metadata;
 public record ConfigResource(byte type, String name) {
     public static final byte TOPIC = 2;
     public static final byte BROKER = 4;
+    public static final byte BROKER_LOGGER = 8;
 
     /** Whether this is the configuration all brokers share. */
     public boolean isAllBrokers() {
@@ -26,13 +27,15 @@ public record ConfigResource(byte type, String name) {
 
     /** Why there is no configuration of anything but topics and brokers, in the words that users have for what they asked for. */
     public String refusal() {
+        if (type == BROKER_LOGGER) {
+            return "Change broker loggers with an IncrementalAlterConfigs request that names no other type of resource";
+        }
         String plural =
                 switch (type) {
-                    case 8 -> "broker loggers";
                     case 16 -> "client metrics";
                     case 32 -> "groups";
                     default -> "resources of type " + type;
                 };
-        return "Only topics and brokers can be configured, not " + plural;
+        return "Only topics, brokers and broker loggers can be configured, not " + plural;
     }
 }

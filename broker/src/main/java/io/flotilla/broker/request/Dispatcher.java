@@ -58,7 +58,7 @@ public final class Dispatcher {
 
     /** Has a request answered, here or by the controller; failures are answers too, so the future never fails. */
     CompletableFuture<Reply> answer(Route route, RequestContext context, ApiMessage request, ByteBuf body) {
-        CompletableFuture<Reply> reply = route.onController()
+        CompletableFuture<Reply> reply = route.onController(request)
                 ? forwarder.forward(route, context, request, body)
                 : route.handle(context, request).thenApply(Reply::of);
         return reply.exceptionally(thrown -> {

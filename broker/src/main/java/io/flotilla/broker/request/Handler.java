@@ -31,6 +31,11 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
         return false;
     }
 
+    /** Whether a request concerns only this broker, which then answers it although the API is {@link #onController()}. */
+    default boolean isLocal(Q request) {
+        return false;
+    }
+
     /**
      * Answers the request. Completing with null sends no response (produce with acks=0); ownership of buffers in the response
      * passes. The future may complete on any thread. A failure is answered through

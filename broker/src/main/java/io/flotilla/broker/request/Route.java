@@ -40,6 +40,11 @@ public final class Route {
         return handler.onController();
     }
 
+    /** Whether the metadata leader must answer this request. */
+    boolean onController(ApiMessage request) {
+        return handler.onController() && !handler.isLocal(request);
+    }
+
     /** Whether a request's frame is needed until it is answered: for the records in it, or to pass it on. */
     boolean keepsFrame() {
         return api.requestHasRecords() || onController();

@@ -33,10 +33,12 @@ import java.util.function.Predicate;
 public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest, DescribeConfigsResponse> {
     private final BrokerConfig config;
     private final MetadataCache metadata;
+    private final BrokerLoggers loggers;
 
-    public DescribeConfigsHandler(BrokerConfig config, MetadataCache metadata) {
+    public DescribeConfigsHandler(BrokerConfig config, MetadataCache metadata, BrokerLoggers loggers) {
         this.config = config;
         this.metadata = metadata;
+        this.loggers = loggers;
     }
 
     @Override
@@ -78,6 +80,9 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         ConfigResource resource = new ConfigResource(asked.resourceType(), asked.resourceName());
         List<String> keys = asked.configurationKeys();
         Predicate<String> wanted = keys == null || keys.isEmpty() ? name -> true : keys::contains;
+        if (resource.type() == ConfigResource.BROKER_LOGGER) {
+            return loggers.describe(resource, wanted);
+        }
         List<Config> configs = new ArrayList<>();
         if (resource.type() == ConfigResource.TOPIC) {
             TopicInfo topic = topic(image, resource.name());

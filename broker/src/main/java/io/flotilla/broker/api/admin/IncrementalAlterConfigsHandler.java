@@ -1,17 +1,52 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest.Resource;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import java.util.concurrent.CompletableFuture;
 
-/** IncrementalAlterConfigs (KIP-339): sets and takes back single values. All versions mean the same. */
+/** IncrementalAlterConfigs (KIP-339): sets and takes back single values. Each broker changes its own loggers. */
 public final class IncrementalAlterConfigsHandler
         extends MetadataLeaderHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
-    public IncrementalAlterConfigsHandler(MetadataLeader leader) {
+    private final BrokerLoggers loggers;
+
+    public IncrementalAlterConfigsHandler(MetadataLeader leader, BrokerLoggers loggers) {
         super(ApiKey.INCREMENTAL_ALTER_CONFIGS, leader, ClusterController::alterConfigs);
+        this.loggers = loggers;
+    }
+
+    @Override
+    public boolean isLocal(IncrementalAlterConfigsRequest request) {
+        return request.resources().stream()
+                .allMatch(resource -> resource.resourceType() == ConfigResource.BROKER_LOGGER);
+    }
+
+    @Override
+    public CompletableFuture<IncrementalAlterConfigsResponse> handle(
+            RequestContext context, IncrementalAlterConfigsRequest request) {
+        if (!isLocal(request)) {
+            return super.handle(context, request);
+        }
+        return CompletableFuture.completedFuture(IncrementalAlterConfigsResponse.builder()
+                .responses(request.resources().stream()
+                        .map(resource -> alterLoggers(resource, request.validateOnly()))
+                        .toList())
+                .build());
+    }
+
+    private IncrementalAlterConfigsResponse.Resource alterLoggers(Resource resource, boolean validateOnly) {
+        try {
+            loggers.alter(resource, validateOnly);
+            return result(resource, ErrorCode.NONE, null);
+        } catch (ApiException refused) {
+            return result(resource, refused.error(), refused.getMessage());
+        }
     }
 
     @Override
@@ -19,13 +54,17 @@ public final class IncrementalAlterConfigsHandler
             RequestContext context, IncrementalAlterConfigsRequest request, ErrorCode error, String message) {
         return IncrementalAlterConfigsResponse.builder()
                 .responses(request.resources().stream()
-                        .map(resource -> IncrementalAlterConfigsResponse.Resource.builder()
-                                .resourceType(resource.resourceType())
-                                .resourceName(resource.resourceName())
-                                .errorCode(error.code())
-                                .errorMessage(message)
-                                .build())
+                        .map(resource -> result(resource, error, message))
                         .toList())
+                .build();
+    }
+
+    private static IncrementalAlterConfigsResponse.Resource result(Resource resource, ErrorCode error, String message) {
+        return IncrementalAlterConfigsResponse.Resource.builder()
+                .resourceType(resource.resourceType())
+                .resourceName(resource.resourceName())
+                .errorCode(error.code())
+                .errorMessage(message)
                 .build();
     }
 }

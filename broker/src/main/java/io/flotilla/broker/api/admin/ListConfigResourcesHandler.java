@@ -22,8 +22,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ListConfigResourcesHandler
         implements Handler<ListConfigResourcesRequest, ListConfigResourcesResponse> {
-    /** Kafka's further types, none of which has any resources here: broker loggers, client metrics, groups. */
-    private static final List<Byte> OTHER_TYPES = List.of((byte) 8, (byte) 16, (byte) 32);
+    /** Kafka's further types, none of which has any resources here: client metrics, groups. */
+    private static final List<Byte> OTHER_TYPES = List.of((byte) 16, (byte) 32);
+
+    private static final List<Byte> BROKER_TYPES = List.of(ConfigResource.BROKER, ConfigResource.BROKER_LOGGER);
 
     private final ClusterView cluster;
 
@@ -41,7 +43,7 @@ public final class ListConfigResourcesHandler
             RequestContext context, ListConfigResourcesRequest request) {
         boolean all = context.apiVersion() > 0 && request.resourceTypes().isEmpty();
         for (Byte type : request.resourceTypes()) {
-            if (type != ConfigResource.TOPIC && type != ConfigResource.BROKER && !OTHER_TYPES.contains(type)) {
+            if (type != ConfigResource.TOPIC && !BROKER_TYPES.contains(type) && !OTHER_TYPES.contains(type)) {
                 return CompletableFuture.failedFuture(
                         new ApiException(ErrorCode.UNSUPPORTED_VERSION, "Resource type " + type + " is not known"));
             }
@@ -51,9 +53,11 @@ public final class ListConfigResourcesHandler
         if (all || request.resourceTypes().contains(ConfigResource.TOPIC)) {
             image.topics().forEach(topic -> resources.add(new Resource(topic.name(), ConfigResource.TOPIC)));
         }
-        if (all || request.resourceTypes().contains(ConfigResource.BROKER)) {
-            for (BrokerInfo broker : cluster.allBrokers(image)) {
-                resources.add(new Resource(Integer.toString(broker.id()), ConfigResource.BROKER));
+        for (byte type : BROKER_TYPES) {
+            if (all || request.resourceTypes().contains(type)) {
+                for (BrokerInfo broker : cluster.allBrokers(image)) {
+                    resources.add(new Resource(Integer.toString(broker.id()), type));
+                }
             }
         }
         return CompletableFuture.completedFuture(

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,7 @@ public final class AdminFixture {
     final MetadataFollower metadata = new MetadataFollower(loop);
     final MachineHost<ClusterController> host;
     public final TestPartition log;
+    final BrokerLoggers loggers = new BrokerLoggers(0, Optional.empty());
     final MetadataLeader leader;
     final ClusterView view;
     /** Requests that this broker made of the metadata leader. */

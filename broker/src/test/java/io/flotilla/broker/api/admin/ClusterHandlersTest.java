@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 class ClusterHandlersTest {
     private static final byte TOPIC = 2;
     private static final byte BROKER = 4;
+    private static final byte LOGGER = 8;
     private static final byte CLIENT_METRICS = 16;
 
     private final AdminFixture cluster = new AdminFixture();
@@ -85,7 +86,14 @@ class ClusterHandlersTest {
             cluster.create("t", 1, 1);
             assertThat(ask(1).configResources())
                     .extracting(Resource::resourceName, Resource::resourceType)
-                    .containsExactly(tuple("t", TOPIC), tuple("0", BROKER), tuple("1", BROKER), tuple("2", BROKER));
+                    .containsExactly(
+                            tuple("t", TOPIC),
+                            tuple("0", BROKER),
+                            tuple("1", BROKER),
+                            tuple("2", BROKER),
+                            tuple("0", LOGGER),
+                            tuple("1", LOGGER),
+                            tuple("2", LOGGER));
             assertThat(ask(1, TOPIC).configResources()).hasSize(1);
             assertThat(ask(1, BROKER).configResources()).hasSize(3);
             assertThat(ask(1, CLIENT_METRICS).configResources()).isEmpty();

@@ -23,7 +23,8 @@ class DescribeConfigsHandlerTest {
     private static final byte BROKER = 4;
 
     private final AdminFixture cluster = new AdminFixture(Map.of("log.retention.hours", "24", "num.partitions", "3"));
-    private final DescribeConfigsHandler handler = new DescribeConfigsHandler(cluster.config, cluster.metadata);
+    private final DescribeConfigsHandler handler =
+            new DescribeConfigsHandler(cluster.config, cluster.metadata, cluster.loggers);
 
     @BeforeEach
     void createTopic() {
@@ -131,7 +132,7 @@ class DescribeConfigsHandlerTest {
 
     @Test
     void aRefusalNamesWhatWasAskedFor() {
-        assertThat(result((byte) 8, "0").errorMessage()).endsWith("not broker loggers");
+        assertThat(result((byte) 8, "1").errorMessage()).contains("the loggers of broker '1'");
         assertThat(result((byte) 16, "m").errorMessage()).endsWith("not client metrics");
         assertThat(result((byte) 32, "g").errorMessage()).endsWith("not groups");
     }
@@ -166,7 +167,7 @@ class DescribeConfigsHandlerTest {
 
     private void set(byte type, String name, String key, String value) {
         cluster.ask(
-                new IncrementalAlterConfigsHandler(cluster.leader),
+                new IncrementalAlterConfigsHandler(cluster.leader, cluster.loggers),
                 1,
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource(

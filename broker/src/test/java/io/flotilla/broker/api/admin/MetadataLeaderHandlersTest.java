@@ -166,7 +166,7 @@ class MetadataLeaderHandlersTest {
                         .resources(List.of(new AlterConfigsRequest.Resource((byte) 2, "t", List.of())))
                         .build());
         check(
-                new IncrementalAlterConfigsHandler(cluster.leader),
+                new IncrementalAlterConfigsHandler(cluster.leader, cluster.loggers),
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource((byte) 2, "t", List.of())))
                         .build());
