@@ -173,6 +173,18 @@ public final class PartitionLog extends LogView {
         }
     }
 
+    /** With write caching: no entry counts as durable while this many, itself included, are not synced. */
+    public void setSyncInterval(long entries) {
+        writer.setSyncInterval(entries);
+    }
+
+    /** Syncs, in the background, whatever write caching has left unsynced. */
+    public void sync() {
+        if (isUsable() && disk().syncedIndex() < lastIndex()) {
+            writer.settle();
+        }
+    }
+
     /**
      * Removes the entry at an index and all after it. Nothing happens if the log ends before the index.
      *

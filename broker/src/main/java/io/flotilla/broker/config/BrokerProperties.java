@@ -129,14 +129,16 @@ public final class BrokerProperties {
     public static final Property<Integer> DEFAULT_REPLICATION_FACTOR = Property.integer("default.replication.factor")
             .range(1, 15)
             .byDefault("1")
-            .doc("Replicas of each partition of a topic whose creator does not say. Odd numbers make sense: the"
-                    + " partition serves while a majority is alive.");
+            .doc("Replicas of each partition of a topic whose creator does not say. While it is not set, it is 3"
+                    + " where controller.quorum.voters names three or more brokers. A partition serves while a majority of its"
+                    + " replicas is alive, so two replicas survive no failure.");
 
     public static final Property<Integer> MIN_INSYNC_REPLICAS = Property.integer("min.insync.replicas")
             .range(1, 15)
             .byDefault("1")
             .changeable()
-            .doc("Accepted, without effect: an acknowledged record is always on a majority of the replicas.");
+            .doc("Replicas that must hold a record before a producer with acks=all gets its answer; with fewer in sync, it gets"
+   + " NOT_ENOUGH_REPLICAS. Capped at the replication factor. A majority is always required, so lower values change nothing.");
 
     public static final Property<Integer> MAX_PARTITIONS = Property.integer("cluster.max.partitions")
             .range(1, 1_000_000)
@@ -277,7 +279,9 @@ public final class BrokerProperties {
                             DELETE_TOPICS,
                             NUM_PARTITIONS,
                             DEFAULT_REPLICATION_FACTOR,
+                            ReplicationProperties.EVEN_FACTOR_POLICY,
                             MIN_INSYNC_REPLICAS,
+                            ReplicationProperties.MAX_LAG_MS,
                             MAX_PARTITIONS,
                             MAX_DESCRIBED_PARTITIONS)),
             new Section(
@@ -303,7 +307,9 @@ public final class BrokerProperties {
                             LogProperties.LOG_RETENTION_MINUTES,
                             LogProperties.LOG_RETENTION_HOURS,
                             LogProperties.LOG_RETENTION_CHECK_MS,
-                            LogProperties.WRITE_CACHING)),
+                            LogProperties.WRITE_CACHING,
+ReplicationProperties.FLUSH_MESSAGES,
+ReplicationProperties.FLUSH_MS)),
             new Section(
                     "Limits on requests and connections",
                     List.of(

@@ -211,22 +211,25 @@ public final class TopicProperties {
                                     + " majority of a partition's machines lose power at a time, its newest records can be lost."),
             as(LogProperties.WRITE_CACHING));
 
-    public static final TopicProperty<Integer> MIN_INSYNC_REPLICAS = accepted(
+    public static final TopicProperty<Integer> MIN_INSYNC_REPLICAS = effective(
             integer("min.insync.replicas")
                     .range(1, INT_MAX)
                     .byDefault("1")
-                    .doc("Accepted, without effect: an acknowledged record is always on a majority of the replicas."),
+                    .doc("Replicas that must hold a record before a producer with acks=all gets its answer; with fewer in sync, it gets"
+   + " NOT_ENOUGH_REPLICAS. Capped at the replication factor. A majority is always required, so lower values change nothing."),
             as(BrokerProperties.MIN_INSYNC_REPLICAS));
 
-    public static final TopicProperty<Long> FLUSH_MESSAGES = accepted(longInteger("flush.messages")
+    public static final TopicProperty<Long> FLUSH_MESSAGES = effective(longInteger("flush.messages")
             .range(1, LONG_MAX)
             .byDefault(LONG_MAX_TEXT)
-            .doc("Accepted, without effect: every record is on disk before it is acknowledged."));
+            .doc("With write.caching: a replica syncs after this many records, before it acknowledges the last of them."
+                    + " Without it, every record is synced before it is acknowledged."), as(ReplicationProperties.FLUSH_MESSAGES));
 
-    public static final TopicProperty<Long> FLUSH_MS = accepted(longInteger("flush.ms")
+    public static final TopicProperty<Long> FLUSH_MS = effective(longInteger("flush.ms")
             .range(0, LONG_MAX)
             .byDefault(LONG_MAX_TEXT)
-            .doc("Accepted, without effect: every record is on disk before it is acknowledged."));
+            .doc("With write.caching: a replica syncs a record this many milliseconds after writing it, at the latest;"
+                    + " with 0, before it acknowledges the record."), as(ReplicationProperties.FLUSH_MS));
 
     public static final TopicProperty<Boolean> UNCLEAN_LEADER_ELECTION = accepted(
             bool("unclean.leader.election.enable")

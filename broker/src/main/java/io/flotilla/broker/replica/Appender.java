@@ -90,6 +90,12 @@ final class Appender {
                     ErrorCode.KAFKA_STORAGE_ERROR, "the disk of broker " + replica.leaderId() + " is short of space"));
             return;
         }
+        ProduceResult tooFewReplicas = acks == Acks.ALL ? replica.minInSync().refusal() : null;
+        if (tooFewReplicas != null) {
+            batch.release();
+            done.accept(tooFewReplicas);
+            return;
+        }
         long appendTime = NO_TIME;
         if (config.logAppendTime()) {
             appendTime = shard.clock().millis();

@@ -48,6 +48,8 @@ public final class Replica extends ReplicaView {
     private final Appender appender;
     private final RecordDeletion deletion;
     private final ServingRules rules;
+    private final MinInSync minInSync;
+    private final ForcedSyncs forcedSyncs;
 
     /** Those who wait for a record to read, by the high watermark that makes it readable. */
     private final Waiters reads = new Waiters();
@@ -79,6 +81,8 @@ public final class Replica extends ReplicaView {
         this.appender = new Appender(this, shard, log, backlog, rules);
         this.deletion = new RecordDeletion(this, log, appender, shard.clock());
         this.rules = rules;
+        this.minInSync = new MinInSync(this, shard);
+        this.forcedSyncs = new ForcedSyncs(log, shard.loop());
         this.repair = new ReplicaRepair(this, log, peers, shard.logThrottle());
         this.reconciler = new Reconciler(id, name, shard.loop(), assignments);
         configure(config);
@@ -98,10 +102,24 @@ public final class Replica extends ReplicaView {
         listeners.addAll(startListeners);
         long firstIndex = log.firstIndex();
         log.start(shard.loop(), new DiskEvents());
+        configureDurability();
         // Not before: it may have taken in only now that records are deleted.
         publishPositions();
         tellFirstIndex(firstIndex);
         listeners.forEach(listener -> listener.committed(this, highWatermark));
+    }
+
+    @Override
+    public void configure(TopicConfig changed) {
+        super.configure(changed);
+        if (group != null) {
+            configureDurability();
+        }
+    }
+
+    private void configureDurability() {
+        minInSync.configure();
+        forcedSyncs.configure(config);
     }
 
     /** Tells the group if the log has let go of segments: who needs what was in them gets a snapshot (Raft section 7). */
@@ -118,6 +136,7 @@ public final class Replica extends ReplicaView {
 
     /** Metadata wants these members in the group. */
     public void want(Goal goal) {
+        minInSync.setReplicationFactor(goal.voters().size());
         reconciler.want(goal);
     }
 
@@ -159,7 +178,11 @@ public final class Replica extends ReplicaView {
             done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage()));
             return;
         }
-        appendOrRefuse(batch, true, acks, deadlineNanos, done);
+        appendOrRefuse(batch, true, acks, deadlineNanos, acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
+    }
+
+    MinInSync minInSync() {
+        return minInSync;
     }
 
     /** @param needsRoom whether it is refused where the disk is short of space */
@@ -304,7 +327,7 @@ public final class Replica extends ReplicaView {
         boolean backlogged = backlog.expire();
         appender.commits().expire(nowNanos);
         reads.expire(nowNanos);
-        return backlogged || !appender.commits().isEmpty() || !reads.isEmpty();
+        return minInSync.expire(nowNanos) || backlogged || !appender.commits().isEmpty() || !reads.isEmpty();
     }
 
     /** Stops taking part because of a broken invariant or a failed disk. */
@@ -377,6 +400,7 @@ public final class Replica extends ReplicaView {
 
     private void leave() {
         closed = true;
+        forcedSyncs.stop();
         shard.host().close(group.id());
         shard.remove(this);
         resign(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -393,6 +417,7 @@ public final class Replica extends ReplicaView {
     private void endWaits(ErrorCode error) {
         backlog.failAll(error);
         appender.commits().failAll(error);
+        minInSync.failAll(error);
         reads.failAll(error);
     }
 
@@ -425,6 +450,7 @@ public final class Replica extends ReplicaView {
             role = newRole;
             term = newTerm;
             leaderId = leader;
+            minInSync.membersChanged();
             if (lost) {
                 LOG.info("{}: no longer the leader, term {}", name, newTerm);
                 lead(false);
@@ -461,7 +487,13 @@ public final class Replica extends ReplicaView {
 
         @Override
         public void membersChanged(MembersNews news) {
+            minInSync.membersChanged();
             reconciler.changed(news);
+        }
+
+        @Override
+        public void copied(long index) {
+            minInSync.copied(index);
         }
 
         @Override
@@ -486,6 +518,7 @@ public final class Replica extends ReplicaView {
     private final class DiskEvents implements LogListener {
         @Override
         public void durable(long lastIndex, int lastTerm) {
+            forcedSyncs.written();
             storage.durable(lastIndex);
             group.appended(lastIndex);
             backlog.resume();

@@ -17,13 +17,14 @@ final class AppendGroup {
     private static final int MOST_BUFFERS = 512;
 
     /** One of them; it holds a reference to the bytes. */
-    record Append(Segment segment, long position, ByteBuf bytes, int generation, long lastIndex, int term)
+    record Append(Segment segment, long position, ByteBuf bytes, int generation, long lastIndex, int term, int entries)
             implements LogWriter.Work {}
 
     private final List<Append> appends = new ArrayList<>();
     private ByteBuffer[] buffers = new ByteBuffer[16];
     private int bufferCount;
     private long bytes;
+    private long entries;
 
     boolean isEmpty() {
         return appends.isEmpty();
@@ -32,6 +33,11 @@ final class AppendGroup {
     /** Bytes of all appends. */
     long bytes() {
         return bytes;
+    }
+
+    /** Log indexes that all appends span. */
+    long entries() {
+        return entries;
     }
 
     Append first() {
@@ -53,6 +59,7 @@ final class AppendGroup {
     void add(Append append) {
         appends.add(append);
         bytes += append.bytes().readableBytes();
+        entries += append.entries();
         addBuffersOf(append);
     }
 
@@ -105,6 +112,7 @@ final class AppendGroup {
         }
         appends.clear();
         bytes = 0;
+        entries = 0;
         forgetBuffers();
     }
 

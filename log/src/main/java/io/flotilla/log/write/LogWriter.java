@@ -76,6 +76,7 @@ public final class LogWriter extends RedoTarget {
     private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private volatile boolean caching;
+    private volatile long syncInterval = Long.MAX_VALUE;
     /** The directory failed: some of the queue is dropped, and nothing that stood after it may be done. */
     private volatile boolean abandoned;
     /** Why nothing more is to be written though the directory works; null as long as it is. */
@@ -91,6 +92,7 @@ public final class LogWriter extends RedoTarget {
     private long handleBase = -1;
     private final AppendGroup group = new AppendGroup();
     private long unsynced;
+    private long unsyncedEntries;
     private Append lastWritten;
     /** How much of the queue goes to the redo journal in this round. */
     private int redoAppends;
@@ -116,6 +118,11 @@ public final class LogWriter extends RedoTarget {
         this.caching = caching;
     }
 
+    /** With caching, the write that brings the unsynced entries to this number is synced before it is reported. Any thread. */
+    public void setSyncInterval(long entries) {
+        syncInterval = entries;
+    }
+
     /** Queues an append; takes a reference to the bytes of its own. {@link #kick} when all is queued. */
     public void append(TailChunk chunk, int generation) {
         count(chunk.size());
@@ -125,7 +132,8 @@ public final class LogWriter extends RedoTarget {
                 chunk.bytes().retain(),
                 generation,
                 chunk.lastIndex(),
-                chunk.term()));
+                chunk.term(),
+                (int) (chunk.lastIndex() - chunk.firstIndex() + 1)));
     }
 
     private void count(long change) {
@@ -312,9 +320,12 @@ public final class LogWriter extends RedoTarget {
         }
         group.write(open(group.first().segment().baseOffset()));
         unsynced += group.bytes();
+        unsyncedEntries += group.entries();
         lastWritten = group.last();
         releaseGroup();
-        if (caching) {
+        if (caching && unsyncedEntries >= syncInterval) {
+            syncAppends();
+        } else if (caching) {
             report(lastWritten, false);
         }
     }
@@ -407,6 +418,7 @@ public final class LogWriter extends RedoTarget {
         if (unsynced > 0) {
             handle.sync();
             unsynced = 0;
+            unsyncedEntries = 0;
             settled();
             report(lastWritten, true);
         }

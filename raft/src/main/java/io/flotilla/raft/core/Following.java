@@ -34,6 +34,13 @@ final class Following {
         verifiedIndex = 0;
     }
 
+    /** True if this replica has heard a commit index of this term's leader, and has reached the highest one that it heard. */
+    boolean hasReachedLeaderCommit() {
+        return leaderCommit > 0
+                && log.commitIndex() >= leaderCommit
+                && log.termAt(log.commitIndex()) == replica.term();
+    }
+
     /** True while the log is about to be replaced, so that nothing can be appended to it. */
     boolean isInstalling() {
         return installing != null;

@@ -7,6 +7,8 @@ import io.flotilla.raft.message.SnapshotResponse;
 import io.flotilla.raft.message.TimeoutNow;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.raft.quorum.Quorum;
+import java.util.function.IntPredicate;
 
 /** What a replica does as leader: takes proposals, commits what its followers acknowledge, hands over, notices its limits. */
 final class Leading {
@@ -14,6 +16,8 @@ final class Leading {
     private final RaftLog log;
     private final Replication replication;
     private final Readmissions readmissions;
+    private final InSyncReplicas inSync;
+    private final IntPredicate canAcknowledge = this::canAcknowledge;
     private final Transfer transfer = new Transfer();
 
     /** What was proposed and is not both committed and on this leader's own disk: all of that is in memory. */
@@ -31,11 +35,16 @@ final class Leading {
         this.log = replica.log;
         this.replication = new Replication(replica);
         this.readmissions = new Readmissions(replica, replication);
+        this.inSync = new InSyncReplicas(replica, replication);
         this.unsettled = new Window(Integer.MAX_VALUE, replica.options.maxUnsettledBytes());
     }
 
     Replication replication() {
         return replication;
+    }
+
+    InSyncReplicas inSync() {
+        return inSync;
     }
 
     /** The followers that have lost their memory. */
@@ -54,6 +63,7 @@ final class Leading {
         unsettled.clear();
         lease.start();
         replication.start();
+        inSync.start();
         append(EntryKind.LEADER_CHANGE, 1, 0);
         if (replica.forced() != null) {
             log.append(EntryRef.configuration(log.lastIndex() + 1, replica.term(), replica.forced(), 0));
@@ -63,6 +73,7 @@ final class Leading {
 
     void stop() {
         replication.stop();
+        inSync.stop();
         transfer.stop();
     }
 
@@ -170,6 +181,7 @@ final class Leading {
     void advanceCommit() {
         boolean moved = replication.advanceCommit();
         unsettled.freeTo(Math.min(log.commitIndex(), log.durableIndex()));
+        inSync.update();
         if (moved) {
             makeWay();
         }
@@ -217,7 +229,17 @@ final class Leading {
     }
 
     boolean needsTicks() {
-        return transfer.isActive() || !replica.isQuorumUp() || replication.isWaiting() || isRetired();
+        return transfer.isActive() || !hasQuorum() || replication.isWaiting() || inSync.needsTicks() || isRetired();
+    }
+
+    /** True if enough voters are reachable to commit. One that lost its state does not count. */
+    private boolean hasQuorum() {
+        return Quorum.isQuorum(replica.rules.deciding(replica.configuration()), canAcknowledge);
+    }
+
+    private boolean canAcknowledge(int node) {
+        Progress peer = replication.find(node);
+        return replica.isUp(node) && (peer == null || replica.rules.counts(peer.isForgetful()));
     }
 
     /**
@@ -229,7 +251,8 @@ final class Leading {
         transfer.tick(timeout);
         makeWay();
         replication.tick();
-        ticksWithoutQuorum = replica.isQuorumUp() ? 0 : ticksWithoutQuorum + 1;
+        inSync.update();
+        ticksWithoutQuorum = hasQuorum() ? 0 : ticksWithoutQuorum + 1;
         return ticksWithoutQuorum < timeout;
     }
 }

@@ -7,6 +7,8 @@ final class Progress {
     /** Requests sent and not yet acknowledged as durable. Kept over a probe: its answer says which of them arrived. */
     final Window window;
 
+    final Lag lag = new Lag();
+
     private ReplicationState state = ReplicationState.PROBE;
     private boolean up;
     private long matchIndex;

@@ -110,6 +110,9 @@ public final class RaftCore {
     public void nodeDown(int node) {
         replica.nodeDown(node);
         replication.nodeDown(node);
+        if (replica.isLeader()) {
+            leading.inSync().update();
+        }
         if (node == replica.leaderId()) {
             roles.becomeFollower(replica.term(), NO_NODE);
         }
@@ -231,6 +234,41 @@ public final class RaftCore {
     /** True if {@code node} follows this leader so closely that it may vote, or take over. */
     public boolean isCaughtUp(int node) {
         return replication.isCaughtUp(node);
+    }
+
+    // ---- in-sync replicas
+
+    /**
+     * The voters that are caught up with this leader, itself included; empty if this replica does not lead. Returns the same object
+     * until the members or the term change. Needs {@link #time}.
+     */
+    public NodeSet inSyncReplicas() {
+        return leading.inSync().members();
+    }
+
+    /** A follower leaves {@link #inSyncReplicas} when it lacks entries that were committed this many nanoseconds ago. */
+    public void setMaxLag(long nanos) {
+        leading.inSync().setMaxLag(nanos);
+    }
+
+    /** Sets how many voters {@link #copiedIndex} counts. Commits still need a majority and no more. */
+    public void requireCopies(int copies) {
+        replication.requireCopies(copies);
+    }
+
+    /** True if {@link #requireCopies} asks for more voters than a commit does. */
+    public boolean requiresMoreThanMajority() {
+        return replication.requiresMoreThanMajority();
+    }
+
+    /** On a leader, the last committed index that as many voters durably hold as {@link #requireCopies} asks for. */
+    public long copiedIndex() {
+        return replication.copiedIndex();
+    }
+
+    /** True if this replica follows a leader and holds every entry that it knows that leader to have committed. */
+    public boolean hasReachedLeaderCommit() {
+        return replica.hasLiveLeader() && following.hasReachedLeaderCommit();
     }
 
     // ---- reads

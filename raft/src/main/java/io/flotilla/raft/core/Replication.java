@@ -24,6 +24,9 @@ final class Replication {
     private Progress[] peers = NONE;
     private boolean hasNews;
 
+    /** See {@link RaftCore#requireCopies}. */
+    private int requiredCopies;
+
     Replication(Replica replica) {
         this.replica = replica;
         this.log = replica.log;
@@ -266,7 +269,7 @@ final class Replication {
                 log.termAt(prev),
                 peer.nextIndex(),
                 log.commitIndex(),
-                peer.isAwaited() || peer.window.isHalfFull());
+                peer.isAwaited() || peer.window.isHalfFull() || requiresMoreThanMajority());
         peer.setIntent(intent);
         replica.outbox.replicate(intent);
     }
@@ -323,6 +326,36 @@ final class Replication {
                 peer.setAwaited(!peer.isVoter() || peer.matchIndex() >= log.commitIndex());
             }
         }
+    }
+
+    void requireCopies(int copies) {
+        requiredCopies = copies;
+    }
+
+    boolean requiresMoreThanMajority() {
+        return requiredCopies > Quorum.majority(replica.configuration().voters().size());
+    }
+
+    /** See {@link RaftCore#copiedIndex}. */
+    long copiedIndex() {
+        if (!requiresMoreThanMajority()) {
+            return log.commitIndex();
+        }
+        long best = hasRequiredCopies(ownMatch()) ? ownMatch() : 0;
+        for (Progress peer : peers) {
+            if (peer.matchIndex() > best && hasRequiredCopies(peer.matchIndex())) {
+                best = peer.matchIndex();
+            }
+        }
+        return Math.min(best, log.commitIndex());
+    }
+
+    private boolean hasRequiredCopies(long index) {
+        int copies = ownMatch() >= index ? 1 : 0;
+        for (Progress peer : peers) {
+            copies += peer.isVoter() && matchOf(peer.node) >= index ? 1 : 0;
+        }
+        return copies >= requiredCopies;
     }
 
     /** How far this leader counts itself. */

@@ -84,6 +84,11 @@ public class SafetyRules {
         return !voter;
     }
 
+    /** A follower is reported as in sync only once it has caught up. */
+    boolean mayJoinInSync(boolean caughtUp) {
+        return caughtUp;
+    }
+
     /** A replica that lost what it promised neither votes nor vouches for a leader. */
     boolean mayTakePart(boolean forgetful) {
         return !forgetful;

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.Role;
+import io.flotilla.raft.quorum.NodeSet;
 
 /** Hears what becomes of one group, on its shard loop. May propose from within a call. */
 public interface GroupListener {
@@ -20,6 +21,12 @@ public interface GroupListener {
      * who has caught up, lost its memory or got it back ({@link RaftGroup#core()} tells). The moment to propose the next step.
      */
     default void membersChanged(MembersNews news) {}
+
+    /** {@link io.flotilla.raft.core.RaftCore#inSyncReplicas} changed: it is empty when this replica stops leading. */
+    default void inSyncChanged(NodeSet inSync) {}
+
+    /** {@link io.flotilla.raft.core.RaftCore#copiedIndex} changed on a leader. */
+    default void copied(long index) {}
 
     /** A message of another node's was dropped because of what is in it. */
     void refused(int from, String reason);

@@ -67,6 +67,8 @@ public final class RaftGroup {
 
     private LogMark lastMark;
     private Role role = Role.FOLLOWER;
+    private NodeSet inSync = NodeSet.EMPTY;
+    private long copiedIndex;
     private boolean incomplete;
     private boolean working;
     private boolean closed;
@@ -181,6 +183,23 @@ public final class RaftGroup {
         }
         long readId = reads.add(callback);
         input(() -> core.readIndex(readId));
+    }
+
+    /** Applies {@link RaftCore#requireCopies} and {@link RaftCore#setMaxLag}. */
+    public void configureInSync(int requiredCopies, long maxLagNanos) {
+        core.requireCopies(requiredCopies);
+        core.setMaxLag(maxLagNanos);
+        reportReplication();
+    }
+
+    /** Counts the voters whose brokers are up, this one included, whether or not they have opened their replicas. */
+    public int votersOnLiveBrokers() {
+        NodeSet voters = core.configuration().allVoters();
+        int count = 0;
+        for (int i = 0; i < voters.size(); i++) {
+            count += voters.get(i) == host.nodeId() || host.isUp(voters.get(i)) ? 1 : 0;
+        }
+        return count;
     }
 
     /** The log is durable up to this index; must not be called for what has been truncated since. */
@@ -346,8 +365,20 @@ public final class RaftGroup {
             incomplete = false;
             storage.complete();
         }
+        reportReplication();
         if (!closed && (core.needsTicks() || entries.isFlushOwed())) {
             host.needsTicks(this);
+        }
+    }
+
+    private void reportReplication() {
+        if (!closed && inSync != core.inSyncReplicas()) {
+            inSync = core.inSyncReplicas();
+            listener.inSyncChanged(inSync);
+        }
+        if (!closed && role == Role.LEADER && copiedIndex != core.copiedIndex()) {
+            copiedIndex = core.copiedIndex();
+            listener.copied(copiedIndex);
         }
     }
 

@@ -1,0 +1,114 @@
+package io.flotilla.broker.replica;
+
+import io.flotilla.broker.config.Durability;
+import io.flotilla.raft.host.RaftGroup;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces {@code min.insync.replicas} where it asks for more than a majority: refuses {@code acks=all} batches while too few replicas
+ * are in sync, and delays the answer to a committed batch until enough replicas hold it. Used on the replica's loop only.
+ */
+@NullMarked
+final class MinInSync {
+    /** After an election or a membership change, healthy followers get this long to join the in-sync replicas. */
+    private static final long JOIN_NANOS = 1_000_000_000L;
+
+    private final Replica replica;
+    private final Shard shard;
+
+    /** Producers whose batches are committed and lack copies, by the index of the batch. */
+    private final Waiters waiting = new Waiters();
+
+    private int replicationFactor = Integer.MAX_VALUE;
+    private int required = 1;
+    private long changedNanos;
+
+    MinInSync(Replica replica, Shard shard) {
+        this.replica = replica;
+        this.shard = shard;
+    }
+
+    void setReplicationFactor(int factor) {
+        replicationFactor = factor;
+        configure();
+    }
+
+    /** Passes the topic's settings to the Raft group. */
+    void configure() {
+        Durability settings = replica.config().durability();
+        required = Math.min(settings.minInSyncReplicas(), replicationFactor);
+        replica.group().configureInSync(required, TimeUnit.MILLISECONDS.toNanos(settings.maxLagMs()));
+    }
+
+    /** The leader or the voters changed. */
+    void membersChanged() {
+        changedNanos = shard.clock().nanoTime();
+    }
+
+    /** Returns the answer for an {@code acks=all} batch that must not be appended, or null if it may be. */
+    @Nullable ProduceResult refusal() {
+        if (!lacksReplicas()) {
+            return null;
+        }
+        return ProduceResult.failed(
+                ErrorCode.NOT_ENOUGH_REPLICAS,
+                "the in-sync replicas of %s are %s, and min.insync.replicas requires %d"
+                        .formatted(replica.name(), replica.group().core().inSyncReplicas(), required));
+    }
+
+    private boolean lacksReplicas() {
+        RaftGroup group = replica.group();
+        if (!group.core().requiresMoreThanMajority() || group.core().inSyncReplicas().size() >= required) {
+            return false;
+        }
+        return shard.clock().nanoTime() - changedNanos > JOIN_NANOS || group.votersOnLiveBrokers() < required;
+    }
+
+    /** Returns a callback that passes the result of a commit to {@code done} once enough replicas hold the batch. */
+    Consumer<ProduceResult> afterCopies(long deadlineNanos, Consumer<ProduceResult> done) {
+        return replica.group().core().requiresMoreThanMajority() ? result -> await(result, deadlineNanos, done) : done;
+    }
+
+    private void await(ProduceResult result, long deadlineNanos, Consumer<ProduceResult> done) {
+        // Replicas hold whole batches, so the first record stands for all.
+        long index = result.error() == ErrorCode.NONE ? replica.log().indexOf(result.baseOffset()) : 0;
+        if (index <= replica.group().core().copiedIndex()) {
+            done.accept(result);
+            return;
+        }
+        waiting.await(index, deadlineNanos, new Waiters.Wait() {
+            @Override
+            protected void reached() {
+                done.accept(result);
+            }
+
+            @Override
+            protected void failed(ErrorCode error) {
+                done.accept(ProduceResult.failed(error, null));
+            }
+        });
+        shard.hasWaiters(replica);
+    }
+
+    /** Enough replicas hold the log up to this index. */
+    void copied(long index) {
+        waiting.advance(index);
+    }
+
+    /** Fails the waits that timed out or that too few replicas are left for; returns whether any remain. */
+    boolean expire(long nowNanos) {
+        if (!waiting.isEmpty() && lacksReplicas()) {
+            waiting.failAll(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+        }
+        waiting.expire(nowNanos);
+        return !waiting.isEmpty();
+    }
+
+    void failAll(ErrorCode error) {
+        waiting.failAll(error);
+    }
+}

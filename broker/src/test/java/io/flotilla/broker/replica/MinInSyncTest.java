@@ -1,0 +1,98 @@
+package io.flotilla.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.testing.NoLeaks;
+import io.flotilla.wire.frame.ErrorCode;
+import io.netty.buffer.ByteBuf;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code min.insync.replicas} above a majority. */
+class MinInSyncTest {
+    @Order(1)
+    @RegisterExtension
+    final NoLeaks noLeaks = new NoLeaks();
+
+    @Order(2)
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster(1, Map.of("min.insync.replicas", "3"));
+
+    private CompletableFuture<ProduceResult> send(ByteBuf batch) {
+        CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
+        Replica leader = cluster.replica(cluster.awaitLeader());
+        cluster.loop.execute(() -> leader.produce(batch, Acks.ALL, cluster.loop.nanoTime() + 5_000_000_000L, answer::complete));
+        cluster.loop.run();
+        return answer;
+    }
+
+    private ErrorCode await(CompletableFuture<ProduceResult> answer) {
+        cluster.await(answer::isDone);
+        return answer.join().error();
+    }
+
+    private CompletableFuture<ProduceResult> committedWithoutBrokerThree(ByteBuf batch) {
+        cluster.broker(3).holdDisk();
+        CompletableFuture<ProduceResult> answer = send(batch);
+        cluster.loop.advance(500);
+        assertThat(cluster.replica(1).highWatermark()).isEqualTo(1);
+        assertThat(answer).isNotDone();
+        return answer;
+    }
+
+    @Test
+    void theAnswerWaitsForTheThirdCopyAndSoDoesThatToARetry() {
+        CompletableFuture<ProduceResult> answer = committedWithoutBrokerThree(Batches.of(7, 0, 0, "a"));
+        CompletableFuture<ProduceResult> retry = send(Batches.of(7, 0, 0, "a"));
+        assertThat(retry).isNotDone();
+        cluster.broker(3).releaseDisk();
+        assertThat(await(answer)).isEqualTo(ErrorCode.NONE);
+        assertThat(await(retry)).isEqualTo(ErrorCode.NONE);
+        assertThat(cluster.records(1)).containsExactly("0:a");
+    }
+
+    @Test
+    void withAReplicaDownOnlyAcksAllIsRefusedAndNothingIsAppended() {
+        cluster.stop(3);
+        assertThat(await(send(Batches.of("refused")))).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        assertThat(cluster.produce(1, Batches.of("acks=1")).error()).isEqualTo(ErrorCode.NONE);
+        cluster.start(3);
+        cluster.await(() -> cluster.replica(1).group().core().inSyncReplicas().size() == 3);
+        assertThat(await(send(Batches.of("all")))).isEqualTo(ErrorCode.NONE);
+        assertThat(cluster.records(1)).containsExactly("0:acks=1", "1:all");
+    }
+
+    @Test
+    void aReplicaThatGoesDownAfterTheAppendFailsTheWait() {
+        CompletableFuture<ProduceResult> answer = committedWithoutBrokerThree(Batches.of("a"));
+        cluster.cutOff(3);
+        assertThat(await(answer)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+        cluster.broker(3).releaseDisk();
+    }
+
+    @Test
+    void theWaitEndsAtTheProducersDeadline() {
+        assertThat(await(committedWithoutBrokerThree(Batches.of("a")))).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        cluster.broker(3).releaseDisk();
+    }
+
+    @Test
+    void loweringTheSettingReleasesWaitingProducers() {
+        CompletableFuture<ProduceResult> answer = committedWithoutBrokerThree(Batches.of("a"));
+        cluster.configureTopic(Map.of("min.insync.replicas", "2"));
+        assertThat(await(answer)).isEqualTo(ErrorCode.NONE);
+        cluster.broker(3).releaseDisk();
+    }
+
+    @Test
+    void theSettingIsCappedAtTheReplicationFactor() {
+        cluster.configureTopic(Map.of("min.insync.replicas", "5"));
+        assertThat(await(send(Batches.of("three")))).isEqualTo(ErrorCode.NONE);
+        cluster.reassign(1);
+        cluster.await(() -> !cluster.assignment().isPending());
+        assertThat(await(send(Batches.of("one")))).isEqualTo(ErrorCode.NONE);
+    }
+}
