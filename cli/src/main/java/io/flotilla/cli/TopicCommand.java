@@ -61,6 +61,9 @@ final class TopicCommand implements Runnable {
             out().printf(
                             "Created topic %s: %d partitions, replication factor %d%n",
                             name, created.numPartitions(), created.replicationFactor());
+            if (created.replicationFactor() == 2) {
+                spec.commandLine().getErr().println("Warning: 2 replicas survive no failure, because a partition needs a majority of its replicas. Use 3 to survive one.");
+            }
         }
     }
 

@@ -45,6 +45,18 @@ class TopicCommandTest extends CommandFixture {
     }
 
     @Test
+    void topicCreateWarnsOfTwoReplicas() throws IOException {
+        try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
+            kafka.on(ApiKey.CREATE_TOPICS, CreateTopicsRequest.class, request -> created(request, ErrorCode.NONE, null));
+
+            assertThat(flotilla("topic", "create", "orders", "-r", "2", "-b", kafka.bootstrap())).isZero();
+
+            assertThat(out()).isEqualTo("Created topic orders: 4 partitions, replication factor 2\n");
+            assertThat(err()).startsWith("Warning: 2 replicas survive no failure");
+        }
+    }
+
+    @Test
     void theBrokersOwnWordsReachTheUser() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
             kafka.on(
@@ -66,7 +78,7 @@ class TopicCommandTest extends CommandFixture {
                         .errorCode(error.code())
                         .errorMessage(message)
                         .numPartitions(4)
-                        .replicationFactor((short) 3)
+                        .replicationFactor(request.topics().get(0).replicationFactor() == 2 ? (short) 2 : (short) 3)
                         .build()))
                 .build();
     }

@@ -70,6 +70,7 @@ final class ConfigReader {
         refuseIfAnyProblem();
         Optional<Listeners> listeners = ListenerResolver.resolve(draft);
         DependentLimits.reconcile(draft);
+        ReplicationProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
         SortedMap<String, String> texts = new TreeMap<>();
         draft.entries.forEach((name, entry) -> texts.put(name, entry.value().trim()));

@@ -32,4 +32,11 @@ public final class ReplicationProperties {
             .doc("With write caching: a replica syncs a record this many milliseconds after writing it, at the latest.");
 
     private ReplicationProperties() {}
+
+    /** A cluster that can survive a failure creates topics that can, unless the user set another default. */
+    static void deriveDefaultFactor(ConfigDraft draft) {
+        if (!draft.isSet(BrokerProperties.DEFAULT_REPLICATION_FACTOR) && draft.isSet(BrokerProperties.VOTERS) && draft.get(BrokerProperties.VOTERS).size() >= 3) {
+            draft.derive(BrokerProperties.DEFAULT_REPLICATION_FACTOR, 3);
+        }
+    }
 }

@@ -157,7 +157,7 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<AlterPartitionReassignmentsResponse> alterReassignments(AlterPartitionReassignmentsRequest request) {
-        return new Reassignments(state).alter(request);
+        return new Reassignments(state, EvenFactorPolicy.of(config)).alter(request);
     }
 
     public Outcome<ListPartitionReassignmentsResponse> listReassignments(ListPartitionReassignmentsRequest request) {

@@ -27,11 +27,18 @@ import java.util.TreeSet;
  */
 final class Reassignments {
     private final MetadataState state;
+    private final EvenFactorPolicy evenFactors;
+    private final Set<String> resized = new HashSet<>();
     private final List<MachineRecord> records = new ArrayList<>();
     private final Set<List<Object>> seen = new HashSet<>();
 
     Reassignments(MetadataState state) {
+        this(state, EvenFactorPolicy.ACCEPT);
+    }
+
+    Reassignments(MetadataState state, EvenFactorPolicy evenFactors) {
         this.state = state;
+        this.evenFactors = evenFactors;
     }
 
     Outcome<AlterPartitionReassignmentsResponse> alter(AlterPartitionReassignmentsRequest request) {
@@ -105,6 +112,12 @@ final class Reassignments {
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "%s-%d has %d replicas; %d would change its replication factor, which the request forbids"
                             .formatted(topic.name(), partition, now.origin().size(), target.size()));
+        }
+        if (target.size() != now.origin().size()) {
+            evenFactors.check(target.size(), topic.internal());
+            if (target.size() == 2 && resized.add(topic.name())) {
+                EvenFactorPolicy.warnOfTwo("Partition " + topic.name() + "-" + partition, target.size());
+            }
         }
         put(topic, partition, now, now.origin(), target);
     }

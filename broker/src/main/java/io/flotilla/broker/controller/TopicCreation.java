@@ -38,6 +38,7 @@ final class TopicCreation {
     private final ConfigLayers layers;
     private final RandomGenerator random;
     private final PartitionPlanner planner;
+    private final EvenFactorPolicy evenFactors;
     private final List<MachineRecord> records = new ArrayList<>();
     /** Metric forms of the names this request creates. */
     private final Set<String> created = new HashSet<>();
@@ -48,6 +49,7 @@ final class TopicCreation {
         this.defaults = new TopicDefaults(state, config);
         this.layers = layers;
         this.random = random;
+        this.evenFactors = EvenFactorPolicy.of(config);
         this.planner = new PartitionPlanner(state, config, liveness);
     }
 
@@ -79,6 +81,7 @@ final class TopicCreation {
             add(topic.name(), id, replicas, configs);
             if (!validateOnly) {
                 settings.warnOfIgnored();
+                EvenFactorPolicy.warnOfTwo("Topic " + topic.name(), replicas.get(0).size());
             }
             return result(topic.name(), replicas, configs)
                     .topicId(validateOnly ? Message.ZERO_UUID : id)
@@ -130,7 +133,7 @@ final class TopicCreation {
         int factor = topic.replicationFactor() == DEFAULT
                 ? defaults.replicationFactor(topic.name())
                 : topic.replicationFactor();
-        return planner.place(List.of(), partitions, factor);
+        return planner.place(List.of(), partitions, evenFactors.factor(factor, TopicNames.isInternal(topic.name()), state.brokers.size()));
     }
 
     private List<List<Integer>> assigned(CreateTopicsRequest.Topic topic) {
@@ -153,6 +156,7 @@ final class TopicCreation {
                                 .formatted(count, count - 1, partition));
             }
         }
+        evenFactors.check(replicas.get(0).size(), TopicNames.isInternal(topic.name()));
         return planner.assign(List.of(), replicas);
     }
 

@@ -46,7 +46,7 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
 
     /** Internal topics are the brokers' own: {@code __consumer_offsets}, {@code __transaction_state}. */
     public boolean internal() {
-        return name.equals("__consumer_offsets") || name.equals("__transaction_state");
+        return TopicNames.isInternal(name);
     }
 
     public TopicInfo with(int partition, Assignment assignment) {

@@ -12,6 +12,11 @@ public final class TopicNames {
 
     private TopicNames() {}
 
+    /** Whether a topic is the brokers' own: {@code __consumer_offsets} or {@code __transaction_state}. */
+    public static boolean isInternal(String name) {
+        return name.equals(CONSUMER_OFFSETS) || name.equals("__transaction_state");
+    }
+
     /** What is wrong with a name, for the user, or null when it is fine. */
     public static String problem(String name) {
         if (name.isEmpty()) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class LeadersTest {
     private final PartitionId partition = new PartitionId(new UUID(3, 3), 0);
     private final Leaders leaders = new Leaders();
-    private final Controllers controller = Controllers.withBrokers(1);
+    private final Controllers controller = Controllers.withBrokers(3);
 
     @Test
     void theHighestTermCountsInWhateverOrderTheyCome() {
