@@ -5,6 +5,7 @@ import io.flotilla.log.model.Remains;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** What keeps replicas of this broker from being opened. Thread-safe. */
@@ -14,16 +15,27 @@ final class Obstacles {
 
     private final Map<PartitionId, Obstacle> obstacles = new ConcurrentHashMap<>();
 
+    private final BiConsumer<PartitionId, Boolean> offline;
+
+    /** @param offline told when a replica gets an obstacle (true), and when that is gone */
+    Obstacles(BiConsumer<PartitionId, Boolean> offline) {
+        this.offline = offline;
+    }
+
     void put(PartitionId id, String what, Remains remains) {
-        obstacles.put(id, new Obstacle(what, remains));
+        if (obstacles.put(id, new Obstacle(what, remains)) == null) {
+            offline.accept(id, true);
+        }
     }
 
     void remove(PartitionId id) {
-        obstacles.remove(id);
+        if (obstacles.remove(id) != null) {
+            offline.accept(id, false);
+        }
     }
 
     void removeIf(Predicate<PartitionId> isGone) {
-        obstacles.keySet().removeIf(isGone);
+        obstacles.keySet().stream().filter(isGone).toList().forEach(this::remove);
     }
 
     boolean contains(PartitionId id) {

@@ -104,6 +104,10 @@ public final class ReplicaOpener {
         }
     }
 
+    Shards shards() {
+        return shards;
+    }
+
     Assignments assignments() {
         return assignments;
     }

@@ -63,7 +63,7 @@ public final class Replicas {
     private long deletedUntil = -1;
 
     private final Map<PartitionId, Replica> open;
-    private final Obstacles obstacles = new Obstacles();
+    private final Obstacles obstacles;
     private final MetadataOpening metadataOpening;
 
     /**
@@ -86,6 +86,7 @@ public final class Replicas {
         this.clock = clock;
         this.directories = directories;
         this.opener = opener;
+        this.obstacles = new Obstacles(opener.shards()::setOffline);
         this.configs = configs;
         this.listeners = listeners;
         this.slots = new ReplicaSlots(loop, scheduler);

@@ -1,7 +1,9 @@
 package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.metadata.LeaderTable.Leader;
+import io.flotilla.broker.metadata.Leaders.Leadership;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.raft.quorum.NodeSet;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,11 +17,11 @@ public final class ClusterView {
 
     private final BrokerInfo self;
     private final MetadataCache cache;
-    private final LeaderTable leaders;
+    private final Leaders leaders;
     private final Liveness liveness;
 
     /** @param self this broker, which is there for its clients even before it is registered */
-    public ClusterView(BrokerInfo self, MetadataCache cache, LeaderTable leaders, Liveness liveness) {
+    public ClusterView(BrokerInfo self, MetadataCache cache, Leaders leaders, Liveness liveness) {
         this.self = self;
         this.cache = cache;
         this.leaders = leaders;
@@ -29,15 +31,15 @@ public final class ClusterView {
     /**
      * One partition at one moment.
      *
-     * @param leader its leader when that is known and alive, else -1
+     * @param leader its leader when that is known, alive and has not resigned, else -1
      * @param leaderEpoch the newest known term, -1 when none is
      * @param replicas all replicas, the preferred leader first
-     * @param alive those on living brokers, in the same order, but not those being added by a reassignment; the nearest we have
-     *     to Kafka's in-sync replicas
-     * @param offline those on brokers that are not alive
+     * @param inSync those that the leader reports as caught up and voting, in the same order; none without a leader. In format
+     *     version 1 leaders report nothing: then all on living brokers, except those that a reassignment adds
+     * @param offline those on brokers that are not alive, and those that have stopped or cannot be opened
      */
     public record PartitionView(
-            int leader, int leaderEpoch, List<Integer> replicas, List<Integer> alive, List<Integer> offline) {
+            int leader, int leaderEpoch, List<Integer> replicas, List<Integer> inSync, List<Integer> offline) {
         public boolean hasLeader() {
             return leader != NOBODY;
         }
@@ -71,30 +73,37 @@ public final class ClusterView {
         return all;
     }
 
-    /** The broker that leads the metadata partition when it is known and alive, else -1. */
+    /**
+     * The broker to which clients send admin requests: the metadata leader, or this broker while no living leader is known. Every
+     * broker forwards such requests.
+     */
     public int controller() {
         Leader leader = leaders.leader(PartitionId.METADATA);
-        return leader != null && isAlive(leader.brokerId()) ? leader.brokerId() : NOBODY;
+        boolean isListed = leader != null && isAlive(leader.brokerId()) && image().brokers().containsKey(leader.brokerId());
+        return isListed ? leader.brokerId() : self.id();
     }
 
     public PartitionView partition(TopicInfo topic, int partition) {
+        PartitionId id = new PartitionId(topic.id(), partition);
         Assignment assignment = topic.assignments().get(partition);
-        List<Integer> replicas = assignment.replicas();
-        List<Integer> alive = new ArrayList<>(replicas.size());
+        Leadership known = leaders.leadership(id);
+        boolean isLed = known != null && !known.isOver() && isAlive(known.leader().brokerId());
+        boolean isReported = known == null ? image().features().formatVersion() >= 2 : known.inSync() != null;
+        NodeSet stopped = leaders.offline(id);
+        List<Integer> inSync = new ArrayList<>(assignment.replicas().size());
         List<Integer> offline = new ArrayList<>(0);
-        for (Integer replica : replicas) {
-            if (!isAlive(replica)) {
+        for (Integer replica : assignment.replicas()) {
+            if (!isAlive(replica) || stopped.contains(replica)) {
                 offline.add(replica);
-            } else if (!assignment.adding().contains(replica)) {
-                alive.add(replica);
+            } else if (isReported ? isLed && known.inSync().contains(replica) : !assignment.adding().contains(replica)) {
+                inSync.add(replica);
             }
         }
-        Leader leader = leaders.leader(new PartitionId(topic.id(), partition));
         return new PartitionView(
-                leader != null && isAlive(leader.brokerId()) ? leader.brokerId() : NOBODY,
-                leader == null ? NO_EPOCH : leader.term(),
-                replicas,
-                alive,
+                isLed ? known.leader().brokerId() : NOBODY,
+                known == null ? NO_EPOCH : known.leader().term(),
+                assignment.replicas(),
+                inSync,
                 offline);
     }
 }

@@ -5,26 +5,31 @@ import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
+import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells every broker which partitions this one leads, so that clients find leaders without the controller's help. Leaderships
- * of one turn of the loop share a frame; a broker that comes up is told all of them, and one that a frame was lost for has to
- * come up anew.
+ * Tells every broker which partitions this one leads, with their in-sync replicas, and which of its replicas are offline, so that
+ * clients find leaders without the controller's help. Only changes are sent, and those of one turn of the loop share a frame. A broker
+ * that comes up gets a full report, which withdraws whatever it does not list; one that a frame was lost for has to come up again.
  *
- * <pre>FRAME 16 | { topic id 16 | partition int32 | term int32 } ...</pre>
+ * <pre>
+ * FRAME   16 | { topic id 16 | partition int32 | term int32 } ...      format version 1: new leaderships only
+ * REPORTS 17 | flags int8 (1 begins a full report, 2 ends it) | { {@link ReplicaReport} } ...
+ * </pre>
  */
-final class LeaderAnnouncer {
+final class LeaderAnnouncer implements Shard.LeaderSink {
     static final byte FRAME = PeerFrame.FIRST_FOREIGN;
+    static final byte REPORTS = PeerFrame.FIRST_FOREIGN + 1;
 
+    private static final int BEGINS = 1;
+    private static final int ENDS = 2;
     private static final int ENTRY_BYTES = 24;
     private static final int ENTRIES_PER_FRAME = 4096;
 
@@ -33,11 +38,22 @@ final class LeaderAnnouncer {
     private final Outbox outbox;
     private final EventLoop loop;
 
-    /** Partitions led by this broker, with their terms. On the loop. */
-    private final Map<PartitionId, Integer> led = new LinkedHashMap<>();
+    /** The replicas on this broker that lead or are offline. On the loop. */
+    private final Map<PartitionId, ReplicaReport> own = new LinkedHashMap<>();
 
-    private final List<PartitionId> news = new ArrayList<>();
+    /** Changes that are not sent yet. On the loop. */
+    private final Map<PartitionId, ReplicaReport> news = new LinkedHashMap<>();
+
     private final Set<Integer> nodes = new TreeSet<>();
+
+    /** By broker, the partitions of a full report whose end has not arrived. */
+    private final Map<Integer, Set<PartitionId>> listed = new ConcurrentHashMap<>();
+
+    /** By broker, the process that was last heard from. */
+    private final Map<Integer, Long> incarnations = new ConcurrentHashMap<>();
+
+    /** Whether every broker reads {@link #REPORTS}. Written on the loop. */
+    private volatile boolean reporting;
 
     /**
      * @param outbox of the loop; for whom it loses something is told all again ({@link #repeatTo})
@@ -50,67 +66,152 @@ final class LeaderAnnouncer {
         this.loop = loop;
     }
 
-    /** A replica here knows of a leader, perhaps itself. Any thread. */
-    void known(PartitionId partition, int leader, int term) {
-        if (leader >= 0) {
-            leaders.set(partition, leader, term);
+    /** Sends {@link #REPORTS} from now on, beginning with a full report. Any thread. */
+    void enableReports() {
+        if (reporting) {
+            return;
         }
         loop.execute(() -> {
-            if (leader != nodeId) {
-                led.remove(partition);
-            } else if (!Integer.valueOf(term).equals(led.put(partition, term))) {
-                announce(partition);
+            if (!reporting) {
+                reporting = true;
+                own.values().forEach(report -> report.applyTo(leaders, nodeId));
+                nodes.forEach(this::sendAll);
             }
         });
+    }
+
+    @Override
+    public void known(PartitionId partition, int leader, int term) {
+        // What a follower hears could arrive after the leader's report that it has resigned.
+        if (leader >= 0 && !reporting) {
+            leaders.set(partition, leader, term);
+        }
+    }
+
+    @Override
+    public void inSync(PartitionId partition, int term, NodeSet inSync) {
+        loop.execute(() -> update(new ReplicaReport(partition, inSync.isEmpty() ? 0 : term, inSync, current(partition).offline())));
+    }
+
+    @Override
+    public void offline(PartitionId partition, boolean offline) {
+        loop.execute(() -> {
+            ReplicaReport before = current(partition);
+            update(new ReplicaReport(partition, before.term(), before.inSync(), offline));
+        });
+    }
+
+    private ReplicaReport current(PartitionId partition) {
+        ReplicaReport report = own.get(partition);
+        return report == null ? ReplicaReport.none(partition) : report;
+    }
+
+    private void update(ReplicaReport report) {
+        ReplicaReport before = current(report.partition());
+        if (report.equals(before)) {
+            return;
+        }
+        if (report.leads() || report.offline()) {
+            own.put(report.partition(), report);
+        } else {
+            own.remove(report.partition());
+        }
+        if (reporting) {
+            report.applyTo(leaders, nodeId);
+        }
+        if (reporting || report.term() != before.term() || news.containsKey(report.partition())) {
+            if (news.isEmpty()) {
+                loop.execute(this::sendNews);
+            }
+            news.put(report.partition(), report);
+        }
+    }
+
+    private void sendNews() {
+        List<ReplicaReport> reports = List.copyOf(news.values());
+        news.clear();
+        nodes.forEach(node -> send(node, reports, false));
     }
 
     /** A broker has come up: it is told everything, now and from now on. Any thread. */
     void repeatTo(int node) {
         loop.execute(() -> {
             nodes.add(node);
-            send(List.of(node), List.copyOf(led.keySet()));
+            sendAll(node);
         });
     }
 
-    /** Takes another broker's announcement; does not release it. */
-    void receive(int from, ByteBuf frame) {
-        frame.skipBytes(1);
-        while (frame.readableBytes() >= ENTRY_BYTES) {
-            PartitionId partition = new PartitionId(new UUID(frame.readLong(), frame.readLong()), frame.readInt());
-            leaders.set(partition, from, frame.readInt());
-        }
+    private void sendAll(int node) {
+        send(node, List.copyOf(own.values()), true);
     }
 
-    private void announce(PartitionId partition) {
-        if (news.isEmpty()) {
-            loop.execute(() -> {
-                List<PartitionId> gathered = List.copyOf(news);
-                news.clear();
-                send(nodes, gathered);
+    private void send(int node, List<ReplicaReport> reports, boolean full) {
+        int start = 0;
+        do {
+            int end = Math.min(reports.size(), start + ENTRIES_PER_FRAME);
+            int flags = (start == 0 ? BEGINS : 0) | (end == reports.size() ? ENDS : 0);
+            if (reporting) {
+                sendReports(node, reports.subList(start, end), full ? flags : 0);
+            } else {
+                sendLeaderships(node, reports.subList(start, end));
+            }
+            start = end;
+        } while (start < reports.size());
+    }
+
+    private void sendReports(int node, List<ReplicaReport> reports, int flags) {
+        int bytes = 2 + reports.stream().mapToInt(ReplicaReport::sizeInBytes).sum();
+        outbox.sendFrame(node, bytes, frame -> {
+            frame.writeByte(REPORTS).writeByte(flags);
+            reports.forEach(report -> report.write(frame));
+        });
+    }
+
+    private void sendLeaderships(int node, List<ReplicaReport> reports) {
+        List<ReplicaReport> led = reports.stream().filter(ReplicaReport::leads).toList();
+        if (!led.isEmpty()) {
+            outbox.sendFrame(node, 1 + led.size() * ENTRY_BYTES, frame -> {
+                frame.writeByte(FRAME);
+                led.forEach(report -> report.writeLeadership(frame));
             });
         }
-        news.add(partition);
     }
 
-    private void send(Collection<Integer> receivers, List<PartitionId> partitions) {
-        for (int start = 0; start < partitions.size(); start += ENTRIES_PER_FRAME) {
-            List<PartitionId> part = partitions.subList(start, Math.min(partitions.size(), start + ENTRIES_PER_FRAME));
-            for (int receiver : receivers) {
-                outbox.sendFrame(receiver, 1 + part.size() * ENTRY_BYTES, frame -> write(part, frame));
-            }
+    /** Notes which process of a broker sends. A new one leads nothing that the one before it led. On the link's thread. */
+    void heardFrom(int node, long incarnation) {
+        Long before = incarnations.put(node, incarnation);
+        if (before != null && before != incarnation) {
+            leaders.retainOnly(node, Set.of());
         }
     }
 
-    private void write(List<PartitionId> partitions, ByteBuf frame) {
-        frame.writeByte(FRAME);
-        for (PartitionId partition : partitions) {
-            Integer term = led.get(partition);
-            if (term != null) {
-                frame.writeLong(partition.topicId().getMostSignificantBits());
-                frame.writeLong(partition.topicId().getLeastSignificantBits());
-                frame.writeInt(partition.partition());
-                frame.writeInt(term);
+    /** Takes another broker's frame of either kind; does not release it. On the link's thread. */
+    void receive(int from, ByteBuf frame) {
+        if (frame.readByte() == REPORTS) {
+            receiveReports(from, frame);
+            return;
+        }
+        while (frame.readableBytes() >= ENTRY_BYTES) {
+            leaders.set(ReplicaReport.readPartition(frame), from, frame.readInt());
+        }
+    }
+
+    private void receiveReports(int from, ByteBuf frame) {
+        int flags = frame.readByte();
+        if ((flags & BEGINS) != 0) {
+            listed.put(from, ConcurrentHashMap.newKeySet());
+        }
+        Set<PartitionId> partitions = listed.get(from);
+        while (frame.isReadable()) {
+            ReplicaReport report = ReplicaReport.read(frame);
+            report.applyTo(leaders, from);
+            if (partitions != null) {
+                partitions.add(report.partition());
             }
+        }
+        if ((flags & ENDS) != 0 && partitions != null) {
+            listed.remove(from);
+            leaders.retainOnly(from, partitions);
         }
     }
 }

@@ -21,6 +21,7 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.GroupListener;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.ReadIndexCallback;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.netty.buffer.ByteBuf;
@@ -410,7 +411,8 @@ public final class Replica extends ReplicaView {
     private void resign(ErrorCode why) {
         role = Role.FOLLOWER;
         lead(false);
-        shard.leaderKnown(this, RaftCore.NO_NODE, term);
+        shard.announcer().inSync(id, term, NodeSet.EMPTY);
+        shard.announcer().offline(id, !closed);
         endWaits(why);
     }
 
@@ -459,7 +461,7 @@ public final class Replica extends ReplicaView {
                 // Who waits to read may have waited for just this leader epoch, or knows an old one only.
                 reads.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             }
-            shard.leaderKnown(Replica.this, leader, newTerm);
+            shard.announcer().known(id, leader, newTerm);
             replaceIfOutdated();
         }
 
@@ -489,6 +491,11 @@ public final class Replica extends ReplicaView {
         public void membersChanged(MembersNews news) {
             minInSync.membersChanged();
             reconciler.changed(news);
+        }
+
+        @Override
+        public void inSyncChanged(NodeSet inSync) {
+            shard.announcer().inSync(id, term, inSync);
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.flotilla.log.PartitionLog;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerTransport;
+import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,10 +51,16 @@ public final class Shard {
     private long lastLogUpkeep;
     private boolean stopped;
 
-    /** Told which leader a replica follows, on the shard's loop. */
+    /** Told what other brokers must know of a replica. Any thread. */
     interface LeaderSink {
         /** @param leader node id, or -1 when the replica knows none */
         void known(PartitionId partition, int leader, int term);
+
+        /** @param inSync of the replica as leader of this term; empty when it does not lead */
+        void inSync(PartitionId partition, int term, NodeSet inSync);
+
+        /** @param offline whether the replica has stopped or cannot be opened */
+        void offline(PartitionId partition, boolean offline);
     }
 
     /**
@@ -134,8 +141,8 @@ public final class Shard {
         }
     }
 
-    void leaderKnown(Replica replica, int leader, int term) {
-        leaders.known(replica.id(), leader, term);
+    LeaderSink announcer() {
+        return leaders;
     }
 
     private void sendSoon() {

@@ -98,7 +98,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     clock,
                     allocator,
                     transport,
-                    announcer::known,
+                    announcer,
                     mostProducers,
                     this::framesLost));
         }
@@ -109,6 +109,16 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         shards.forEach(Shard::start);
         lastBeatMs = nowMs();
         heartbeats.start();
+    }
+
+    /** Announces in-sync replicas, resignations and offline replicas from now on. Needs format version 2. */
+    public void enableReports() {
+        announcer.enableReports();
+    }
+
+    /** Announces whether this broker fails to open its replica of a partition. */
+    public void setOffline(PartitionId id, boolean offline) {
+        announcer.offline(id, offline);
     }
 
     /** Falls silent. */
@@ -219,10 +229,15 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     public void frame(int node, long incarnation, ByteBuf frame) {
         switch (PeerFrame.kind(frame)) {
             case PeerFrame.MESSAGES -> messages(node, frame);
-            case PeerFrame.HEARTBEAT ->
+            case PeerFrame.HEARTBEAT -> {
+                announcer.heardFrom(node, incarnation);
                 on(monitorLoop, () -> take(node, frame, () -> monitor.receive(node, frame, nowMs())));
+            }
             case PeerFrame.GROUPS -> groups(node, frame);
-            case LeaderAnnouncer.FRAME -> take(node, frame, () -> announcer.receive(node, frame));
+            case LeaderAnnouncer.FRAME, LeaderAnnouncer.REPORTS -> {
+                announcer.heardFrom(node, incarnation);
+                take(node, frame, () -> announcer.receive(node, frame));
+            }
             default -> frame.release();
         }
     }

@@ -118,7 +118,7 @@ public final class DescribeTopicPartitionsHandler
                     .leaderId(view.leader())
                     .leaderEpoch(view.leaderEpoch())
                     .replicaNodes(view.replicas())
-                    .isrNodes(view.alive())
+                    .isrNodes(view.inSync())
                     .eligibleLeaderReplicas(List.of())
                     .lastKnownElr(List.of())
                     .offlineReplicas(view.offline())

@@ -167,7 +167,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
                     error == ErrorCode.NONE ? view.leader() : -1,
                     view.leaderEpoch(),
                     view.replicas(),
-                    view.alive(),
+                    view.inSync(),
                     view.offline()));
         }
         return allowed(request)

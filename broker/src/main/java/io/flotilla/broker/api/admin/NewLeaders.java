@@ -2,6 +2,8 @@ package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.metadata.ClusterView;
+import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.LeaderTable;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -13,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Holds the answer to the creation of topics or partitions back until this broker knows them and, unless they are many, until
- * they have leaders: whoever creates a topic goes on at once. Many take seconds on a small machine, in which a client has
+ * they have leaders and in-sync replicas: whoever creates a topic goes on at once. Many take seconds on a small machine, in which a client has
  * better things to do than to wait; it is told that there is no leader if it comes too early, and tries again. Thread-safe.
  */
 public final class NewLeaders {
@@ -25,42 +27,47 @@ public final class NewLeaders {
     /** Leaders are elected in a moment; a client that is ready to wait longer than this gets its answer without them. */
     private static final long MOST_WAIT_MS = 10_000;
 
-    private final MetadataCache metadata;
-    private final LeaderTable leaders;
+    /** Followers join the in-sync replicas right after the election; one that takes longer has a problem of its own. */
+    static final long MAX_IN_SYNC_WAIT_MS = 2_000;
+
+    private final ClusterView cluster;
     private final Clock clock;
 
-    public NewLeaders(MetadataCache metadata, LeaderTable leaders, Clock clock) {
-        this.metadata = metadata;
-        this.leaders = leaders;
+    public NewLeaders(ClusterView cluster, Clock clock) {
+        this.cluster = cluster;
         this.clock = clock;
     }
 
     /** Completes with the response when there is no more to wait for, or after the timeout all the same. */
     <R> CompletableFuture<R> await(EventLoop loop, List<String> topics, long timeoutMs, R response) {
         CompletableFuture<R> done = new CompletableFuture<>();
-        look(loop, topics, clock.nanoTime() + Math.min(timeoutMs, MOST_WAIT_MS) * 1_000_000L, response, done);
+        look(loop, topics, clock.nanoTime(), Math.min(timeoutMs, MOST_WAIT_MS), response, done);
         return done;
     }
 
     private <R> void look(
-            EventLoop loop, List<String> topics, long deadlineNanos, R response, CompletableFuture<R> done) {
+            EventLoop loop, List<String> topics, long startNanos, long timeoutMs, R response, CompletableFuture<R> done) {
+        long waitedMs = (clock.nanoTime() - startNanos) / 1_000_000;
+        boolean needsFollowers = waitedMs < MAX_IN_SYNC_WAIT_MS;
         List<TopicInfo> known = topics.stream()
-                .map(metadata.image()::topic)
+                .map(cluster.image()::topic)
                 .filter(Objects::nonNull)
                 .toList();
         boolean isAwaited = known.stream().mapToInt(TopicInfo::partitions).sum() <= MOST_AWAITED;
         boolean isReady =
-                known.size() == topics.size() && (!isAwaited || known.stream().allMatch(this::isLed));
-        if (isReady || clock.nanoTime() - deadlineNanos >= 0) {
+                known.size() == topics.size() && (!isAwaited || known.stream().allMatch(topic -> isLed(topic, needsFollowers)));
+        if (isReady || waitedMs >= timeoutMs) {
             done.complete(response);
         } else {
-            loop.schedule(() -> Steps.take(done, () -> look(loop, topics, deadlineNanos, response, done)), LOOK_MS);
+            loop.schedule(() -> Steps.take(done, () -> look(loop, topics, startNanos, timeoutMs, response, done)), LOOK_MS);
         }
     }
 
-    private boolean isLed(TopicInfo topic) {
+    private boolean isLed(TopicInfo topic, boolean needsFollowers) {
         for (int partition = 0; partition < topic.partitions(); partition++) {
-            if (leaders.leader(new PartitionId(topic.id(), partition)) == null) {
+            PartitionView view = cluster.partition(topic, partition);
+            boolean lacksFollowers = view.inSync().size() + view.offline().size() < view.replicas().size();
+            if (view.leaderEpoch() < 0 || needsFollowers && lacksFollowers) {
                 return false;
             }
         }
