@@ -9,6 +9,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Health;
 import io.flotilla.broker.metrics.Metrics;
@@ -76,6 +77,7 @@ public final class Broker {
         List<Component> all = new ArrayList<>();
         all.add(new LogDirComponent(parts));
         all.add(new ReplicaComponent(parts));
+        all.add(new InSyncComponent(parts));
         all.add(new ControllerComponent(parts));
         all.add(new DescribeComponent(parts));
         all.add(new RecordsComponent(parts));
@@ -290,6 +292,11 @@ public final class Broker {
     /** The replicas on this broker, to look at. */
     public Replicas replicas() {
         return parts.replicas();
+    }
+
+    /** The cluster as this broker describes it to clients. Any thread. */
+    public ClusterView view() {
+        return parts.view();
     }
 
     /** The cluster as this broker knows it. Any thread. */

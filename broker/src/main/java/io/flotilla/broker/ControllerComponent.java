@@ -111,7 +111,7 @@ final class ControllerComponent implements Component {
         MetadataCache metadata = parts.metadata();
         MetadataLeader leader = new MetadataLeader(host);
         VoterChanges voterChanges = new VoterChanges(parts::metadataReplica, clock);
-        NewLeaders newLeaders = new NewLeaders(metadata, parts.leaders(), clock);
+        NewLeaders newLeaders = new NewLeaders(parts.view(), clock);
         return List.of(
                 new CreateTopicsHandler(leader, newLeaders),
                 new CreatePartitionsHandler(leader, newLeaders),

@@ -23,6 +23,9 @@ final class Readiness {
     /** How often to say how far opening the replicas has come. */
     private static final long PROGRESS_NANOS = 1_000_000_000;
 
+    /** The same once they are open: catching up can take hours. */
+    private static final long CATCH_UP_PROGRESS_NANOS = 10 * PROGRESS_NANOS;
+
     private final BrokerConfig config;
     private final BrokerParts parts;
     private final Clock clock;
@@ -112,7 +115,7 @@ final class Readiness {
             poll.stop();
             report("Broker " + config.nodeId() + " is ready");
             ready.complete(null);
-        } else if (clock.nanoTime() - progressNanos >= PROGRESS_NANOS) {
+        } else if (clock.nanoTime() - progressNanos >= (opened ? CATCH_UP_PROGRESS_NANOS : PROGRESS_NANOS)) {
             progressNanos = clock.nanoTime();
             report(problem);
         }

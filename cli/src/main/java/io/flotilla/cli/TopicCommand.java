@@ -62,7 +62,10 @@ final class TopicCommand implements Runnable {
                             "Created topic %s: %d partitions, replication factor %d%n",
                             name, created.numPartitions(), created.replicationFactor());
             if (created.replicationFactor() == 2) {
-                spec.commandLine().getErr().println("Warning: 2 replicas survive no failure, because a partition needs a majority of its replicas. Use 3 to survive one.");
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                "Warning: 2 replicas survive no failure, because a partition needs a majority of its replicas. Use 3 to survive one.");
             }
         }
     }

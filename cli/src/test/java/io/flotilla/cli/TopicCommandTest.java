@@ -47,9 +47,11 @@ class TopicCommandTest extends CommandFixture {
     @Test
     void topicCreateWarnsOfTwoReplicas() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
-            kafka.on(ApiKey.CREATE_TOPICS, CreateTopicsRequest.class, request -> created(request, ErrorCode.NONE, null));
+            kafka.on(
+                    ApiKey.CREATE_TOPICS, CreateTopicsRequest.class, request -> created(request, ErrorCode.NONE, null));
 
-            assertThat(flotilla("topic", "create", "orders", "-r", "2", "-b", kafka.bootstrap())).isZero();
+            assertThat(flotilla("topic", "create", "orders", "-r", "2", "-b", kafka.bootstrap()))
+                    .isZero();
 
             assertThat(out()).isEqualTo("Created topic orders: 4 partitions, replication factor 2\n");
             assertThat(err()).startsWith("Warning: 2 replicas survive no failure");

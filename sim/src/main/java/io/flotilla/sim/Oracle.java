@@ -27,6 +27,9 @@ import java.util.stream.IntStream;
 final class Oracle {
     private static final int UNKNOWN = 0;
 
+    /** A follower joins the in-sync replicas with what was committed a second before; clocks drift a little. */
+    private static final long MAX_JOIN_LAG = 1_200 * SimWorld.MILLIS;
+
     private final SimWorld world;
     private final Map<PartitionId, Truth> truths = new HashMap<>();
     private final Map<String, Truth> newest = new HashMap<>();
@@ -43,6 +46,7 @@ final class Oracle {
     /** What all replicas of a partition agree on. */
     private static final class Truth {
         final Map<Integer, SimProcess> leaders = new HashMap<>();
+        final Map<Integer, Integer> leaderIds = new HashMap<>();
         /** By index, {@link #UNKNOWN} where the log began after it before anybody looked. */
         int[] terms = new int[64];
 
@@ -94,6 +98,13 @@ final class Oracle {
         long highWatermark;
         long logStart;
         int ledTerm = -1;
+        NodeSet inSync = NodeSet.EMPTY;
+
+        /** Its commit index at least {@link #MAX_JOIN_LAG} ago, and a later sample that will take that one's place. */
+        long committedEarlier;
+
+        long sampled;
+        long sampledAt;
 
         Seen(Truth truth) {
             this.truth = truth;
@@ -139,9 +150,43 @@ final class Oracle {
             before.ledTerm = core.term();
             leads(machine, replica, before.truth);
         }
+        if (replica.isServing()) {
+            checkInSync(machine, replica, before);
+        }
         before.highWatermark =
                 notBack(machine, replica, "high watermark", before.highWatermark, replica.highWatermark());
         before.logStart = notBack(machine, replica, "log start", before.logStart, replica.logStartOffset());
+    }
+
+    /** A follower that a leader adds to its in-sync replicas holds what was committed in earlier terms, and a moment ago. */
+    private void checkInSync(SimBroker machine, Replica leader, Seen before) {
+        if (world.now() - before.sampledAt >= MAX_JOIN_LAG) {
+            before.committedEarlier = before.sampled;
+            before.sampled = before.committed;
+            before.sampledAt = world.now();
+        }
+        RaftCore core = leader.group().core();
+        if (core.inSyncReplicas() == before.inSync) {
+            return;
+        }
+        NodeSet joined = core.inSyncReplicas().minus(before.inSync).without(machine.id());
+        before.inSync = core.inSyncReplicas();
+        joined.forEach(node -> {
+            long needed = Math.max(before.committedEarlier, before.truth.committedUpTo(core.term() - 1));
+            SimBroker other = machines.get(node);
+            Replica follower = other == null || !other.isRunning()
+                    ? null
+                    : other.broker().replicas().get(leader.id());
+            // Otherwise the answer that the leader went by may be one of an earlier process.
+            boolean follows = follower != null && follower.isServing() && follower.leaderId() == machine.id();
+            if (!core.configuration().isVoter(node)
+                    || follows && follower.group().core().status().durableIndex() < needed) {
+                world.fail(
+                        where(machine, leader) + " takes broker " + node
+                                + " for in sync, which lacks its vote or index " + needed,
+                        null);
+            }
+        });
     }
 
     private long notBack(SimBroker machine, Replica replica, String what, long before, long now) {
@@ -193,7 +238,7 @@ final class Oracle {
         }
     }
 
-    private static boolean isDecided(Configuration members, IntPredicate agrees) {
+    static boolean isDecided(Configuration members, IntPredicate agrees) {
         return isMajority(members.voters(), agrees) && (!members.isJoint() || isMajority(members.outgoing(), agrees));
     }
 
@@ -224,6 +269,7 @@ final class Oracle {
         PartitionLog log = replica.log();
         int term = replica.group().core().term();
         world.note(where(machine, replica) + " leads in term " + term);
+        truth.leaderIds.put(term, machine.id());
         SimProcess other = truth.leaders.putIfAbsent(term, machine.process());
         if (other != null && other != machine.process()) {
             world.fail(
@@ -281,6 +327,17 @@ final class Oracle {
 
     /** The last index that any replica knows to be committed. */
     long committed(Replica replica) {
-        return truths.get(replica.id()).committed;
+        return committed(replica.id());
+    }
+
+    long committed(PartitionId partition) {
+        Truth truth = truths.get(partition);
+        return truth == null ? 0 : truth.committed;
+    }
+
+    /** Whether a broker has led a partition in a term. */
+    boolean hasLed(PartitionId partition, int broker, int term) {
+        Truth truth = truths.get(partition);
+        return truth != null && truth.leaderIds.getOrDefault(term, RaftCore.NO_NODE) == broker;
     }
 }

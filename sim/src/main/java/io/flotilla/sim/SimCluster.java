@@ -30,6 +30,8 @@ final class SimCluster {
     /** 0 for a cluster that writes no metadata snapshots. */
     private final int snapshotIntervalMs;
 
+    private final MetadataOracle metadata;
+
     SimCluster(int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant) {
         Metrics metrics = new Metrics();
         RandomGenerator random = world.newRandom();
@@ -54,6 +56,8 @@ final class SimCluster {
             broker.observe(() -> oracle.look(broker));
             brokers.add(broker);
         }
+        metadata = new MetadataOracle(world, network, brokers, oracle);
+        metadata.check();
     }
 
     private Map<String, String> properties(
@@ -76,6 +80,7 @@ final class SimCluster {
         properties.put("log.index.interval.bytes", "1024");
         properties.put("log.retention.check.interval.ms", "1000");
         properties.put("log.scrub.interval.ms", "2000");
+        properties.put("replica.lag.time.max.ms", String.valueOf(MetadataOracle.MAX_LAG_MS));
         properties.put("raft.lease.ms", String.valueOf(leaseMs));
         properties.put("log.cleaner.backoff.ms", "400");
         properties.put("log.cleaner.max.compaction.lag.ms", "2000");
@@ -150,7 +155,8 @@ final class SimCluster {
     /** What is not as it should be in a cluster at rest, in words, or null. */
     String unfinished(Oracle oracle) {
         String ailing = ailing();
-        return ailing != null ? ailing : behind(oracle);
+        String behind = ailing != null ? ailing : behind(oracle);
+        return behind != null ? behind : metadata.unfinished();
     }
 
     /** What is not as it should be in a cluster that is at work, in words, or null. */

@@ -67,6 +67,10 @@ final class SimNetwork {
         setDelays(USUAL_DELAY, Integer.MAX_VALUE, 0);
     }
 
+    boolean isSlow() {
+        return lateOneIn != Integer.MAX_VALUE;
+    }
+
     void block(String from, String to) {
         blocked.add(from + ">" + to);
     }

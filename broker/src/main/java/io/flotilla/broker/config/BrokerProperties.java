@@ -137,8 +137,9 @@ public final class BrokerProperties {
             .range(1, 15)
             .byDefault("1")
             .changeable()
-            .doc("Replicas that must hold a record before a producer with acks=all gets its answer; with fewer in sync, it gets"
-   + " NOT_ENOUGH_REPLICAS. Capped at the replication factor. A majority is always required, so lower values change nothing.");
+            .doc(
+                    "Replicas that must hold a record before a producer with acks=all gets its answer; with fewer in sync, it gets"
+                            + " NOT_ENOUGH_REPLICAS. Capped at the replication factor. A majority is always required, so lower values change nothing.");
 
     public static final Property<Integer> MAX_PARTITIONS = Property.integer("cluster.max.partitions")
             .range(1, 1_000_000)
@@ -308,8 +309,8 @@ public final class BrokerProperties {
                             LogProperties.LOG_RETENTION_HOURS,
                             LogProperties.LOG_RETENTION_CHECK_MS,
                             LogProperties.WRITE_CACHING,
-ReplicationProperties.FLUSH_MESSAGES,
-ReplicationProperties.FLUSH_MS)),
+                            ReplicationProperties.FLUSH_MESSAGES,
+                            ReplicationProperties.FLUSH_MS)),
             new Section(
                     "Limits on requests and connections",
                     List.of(

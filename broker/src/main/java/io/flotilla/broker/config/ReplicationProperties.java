@@ -8,10 +8,11 @@ public final class ReplicationProperties {
     public static final Property<String> EVEN_FACTOR_POLICY = Property.oneOf(
                     "even.replication.factor.policy", "accept", "round-up", "refuse")
             .byDefault("accept")
-            .doc("What happens when a new topic asks for an even number of replicas, which survives no more failures than one"
-                    + " replica fewer: two survive none. accept: creates it, and logs a warning for two. round-up: adds a"
-                    + " replica, unless the request lists the brokers. refuse: answers INVALID_REPLICATION_FACTOR, also to a"
-                    + " reassignment that changes the number of replicas to an even one. Internal topics are never refused.");
+            .doc(
+                    "What happens when a new topic asks for an even number of replicas, which survives no more failures than one"
+                            + " replica fewer: two survive none. accept: creates it, and logs a warning for two. round-up: adds a"
+                            + " replica, unless the request lists the brokers. refuse: answers INVALID_REPLICATION_FACTOR, also to a"
+                            + " reassignment that changes the number of replicas to an even one. Internal topics are never refused.");
 
     public static final Property<Long> MAX_LAG_MS = Property.longInteger("replica.lag.time.max.ms")
             .range(1, Long.MAX_VALUE)
@@ -23,19 +24,23 @@ public final class ReplicationProperties {
             .range(1, Long.MAX_VALUE)
             .byDefault("9223372036854775807")
             .changeable()
-            .doc("With write caching: a replica syncs after this many records, before it acknowledges the last of them.");
+            .doc(
+                    "With write caching: a replica syncs after this many records, before it acknowledges the last of them.");
 
     public static final Property<Long> FLUSH_MS = Property.longInteger("log.flush.interval.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("9223372036854775807")
             .changeable()
-            .doc("With write caching: a replica syncs a record this many milliseconds after writing it, at the latest.");
+            .doc(
+                    "With write caching: a replica syncs a record this many milliseconds after writing it, at the latest.");
 
     private ReplicationProperties() {}
 
     /** A cluster that can survive a failure creates topics that can, unless the user set another default. */
     static void deriveDefaultFactor(ConfigDraft draft) {
-        if (!draft.isSet(BrokerProperties.DEFAULT_REPLICATION_FACTOR) && draft.isSet(BrokerProperties.VOTERS) && draft.get(BrokerProperties.VOTERS).size() >= 3) {
+        if (!draft.isSet(BrokerProperties.DEFAULT_REPLICATION_FACTOR)
+                && draft.isSet(BrokerProperties.VOTERS)
+                && draft.get(BrokerProperties.VOTERS).size() >= 3) {
             draft.derive(BrokerProperties.DEFAULT_REPLICATION_FACTOR, 3);
         }
     }

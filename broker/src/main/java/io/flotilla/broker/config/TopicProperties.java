@@ -215,21 +215,28 @@ public final class TopicProperties {
             integer("min.insync.replicas")
                     .range(1, INT_MAX)
                     .byDefault("1")
-                    .doc("Replicas that must hold a record before a producer with acks=all gets its answer; with fewer in sync, it gets"
-   + " NOT_ENOUGH_REPLICAS. Capped at the replication factor. A majority is always required, so lower values change nothing."),
+                    .doc(
+                            "Replicas that must hold a record before a producer with acks=all gets its answer; with fewer in sync, it gets"
+                                    + " NOT_ENOUGH_REPLICAS. Capped at the replication factor. A majority is always required, so lower values change nothing."),
             as(BrokerProperties.MIN_INSYNC_REPLICAS));
 
-    public static final TopicProperty<Long> FLUSH_MESSAGES = effective(longInteger("flush.messages")
-            .range(1, LONG_MAX)
-            .byDefault(LONG_MAX_TEXT)
-            .doc("With write.caching: a replica syncs after this many records, before it acknowledges the last of them."
-                    + " Without it, every record is synced before it is acknowledged."), as(ReplicationProperties.FLUSH_MESSAGES));
+    public static final TopicProperty<Long> FLUSH_MESSAGES = effective(
+            longInteger("flush.messages")
+                    .range(1, LONG_MAX)
+                    .byDefault(LONG_MAX_TEXT)
+                    .doc(
+                            "With write.caching: a replica syncs after this many records, before it acknowledges the last of them."
+                                    + " Without it, every record is synced before it is acknowledged."),
+            as(ReplicationProperties.FLUSH_MESSAGES));
 
-    public static final TopicProperty<Long> FLUSH_MS = effective(longInteger("flush.ms")
-            .range(0, LONG_MAX)
-            .byDefault(LONG_MAX_TEXT)
-            .doc("With write.caching: a replica syncs a record this many milliseconds after writing it, at the latest;"
-                    + " with 0, before it acknowledges the record."), as(ReplicationProperties.FLUSH_MS));
+    public static final TopicProperty<Long> FLUSH_MS = effective(
+            longInteger("flush.ms")
+                    .range(0, LONG_MAX)
+                    .byDefault(LONG_MAX_TEXT)
+                    .doc(
+                            "With write.caching: a replica syncs a record this many milliseconds after writing it, at the latest;"
+                                    + " with 0, before it acknowledges the record."),
+            as(ReplicationProperties.FLUSH_MS));
 
     public static final TopicProperty<Boolean> UNCLEAN_LEADER_ELECTION = accepted(
             bool("unclean.leader.election.enable")

@@ -43,7 +43,12 @@ enum EvenFactorPolicy {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "%s=round-up makes replication factor %d into %d, but only %d brokers are registered; ask for %d or add a broker"
-                            .formatted(ReplicationProperties.EVEN_FACTOR_POLICY.name(), requested, requested + 1, brokers, requested - 1));
+                            .formatted(
+                                    ReplicationProperties.EVEN_FACTOR_POLICY.name(),
+                                    requested,
+                                    requested + 1,
+                                    brokers,
+                                    requested - 1));
         }
         check(requested, internal);
         return requested;
@@ -60,7 +65,13 @@ enum EvenFactorPolicy {
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     ("Replication factor %d is refused by %s=refuse: a partition needs a majority of its replicas, so %d survive no"
                                     + " more failures than %d. Use %d or %d")
-                            .formatted(factor, ReplicationProperties.EVEN_FACTOR_POLICY.name(), factor, factor - 1, factor - 1, factor + 1));
+                            .formatted(
+                                    factor,
+                                    ReplicationProperties.EVEN_FACTOR_POLICY.name(),
+                                    factor,
+                                    factor - 1,
+                                    factor - 1,
+                                    factor + 1));
         }
     }
 

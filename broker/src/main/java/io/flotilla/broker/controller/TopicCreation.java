@@ -81,7 +81,8 @@ final class TopicCreation {
             add(topic.name(), id, replicas, configs);
             if (!validateOnly) {
                 settings.warnOfIgnored();
-                EvenFactorPolicy.warnOfTwo("Topic " + topic.name(), replicas.get(0).size());
+                EvenFactorPolicy.warnOfTwo(
+                        "Topic " + topic.name(), replicas.get(0).size());
             }
             return result(topic.name(), replicas, configs)
                     .topicId(validateOnly ? Message.ZERO_UUID : id)
@@ -133,7 +134,10 @@ final class TopicCreation {
         int factor = topic.replicationFactor() == DEFAULT
                 ? defaults.replicationFactor(topic.name())
                 : topic.replicationFactor();
-        return planner.place(List.of(), partitions, evenFactors.factor(factor, TopicNames.isInternal(topic.name()), state.brokers.size()));
+        return planner.place(
+                List.of(),
+                partitions,
+                evenFactors.factor(factor, TopicNames.isInternal(topic.name()), state.brokers.size()));
     }
 
     private List<List<Integer>> assigned(CreateTopicsRequest.Topic topic) {

@@ -79,7 +79,9 @@ public final class ClusterView {
      */
     public int controller() {
         Leader leader = leaders.leader(PartitionId.METADATA);
-        boolean isListed = leader != null && isAlive(leader.brokerId()) && image().brokers().containsKey(leader.brokerId());
+        boolean isListed = leader != null
+                && isAlive(leader.brokerId())
+                && image().brokers().containsKey(leader.brokerId());
         return isListed ? leader.brokerId() : self.id();
     }
 
@@ -87,7 +89,8 @@ public final class ClusterView {
         PartitionId id = new PartitionId(topic.id(), partition);
         Assignment assignment = topic.assignments().get(partition);
         Leadership known = leaders.leadership(id);
-        boolean isLed = known != null && !known.isOver() && isAlive(known.leader().brokerId());
+        boolean isLed =
+                known != null && !known.isOver() && isAlive(known.leader().brokerId());
         boolean isReported = known == null ? image().features().formatVersion() >= 2 : known.inSync() != null;
         NodeSet stopped = leaders.offline(id);
         List<Integer> inSync = new ArrayList<>(assignment.replicas().size());
@@ -95,7 +98,9 @@ public final class ClusterView {
         for (Integer replica : assignment.replicas()) {
             if (!isAlive(replica) || stopped.contains(replica)) {
                 offline.add(replica);
-            } else if (isReported ? isLed && known.inSync().contains(replica) : !assignment.adding().contains(replica)) {
+            } else if (isReported
+                    ? isLed && known.inSync().contains(replica)
+                    : !assignment.adding().contains(replica)) {
                 inSync.add(replica);
             }
         }

@@ -76,7 +76,8 @@ public final class Leaders implements LeaderTable {
     public void resign(PartitionId partition, int brokerId) {
         leaders.computeIfPresent(
                 partition,
-                (id, known) -> known.leader().brokerId() == brokerId ? new Leadership(known.leader(), NodeSet.EMPTY) : known);
+                (id, known) ->
+                        known.leader().brokerId() == brokerId ? new Leadership(known.leader(), NodeSet.EMPTY) : known);
     }
 
     /** Notes whether a broker's replica of a partition is offline. */

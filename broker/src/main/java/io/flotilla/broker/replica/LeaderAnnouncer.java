@@ -90,7 +90,11 @@ final class LeaderAnnouncer implements Shard.LeaderSink {
 
     @Override
     public void inSync(PartitionId partition, int term, NodeSet inSync) {
-        loop.execute(() -> update(new ReplicaReport(partition, inSync.isEmpty() ? 0 : term, inSync, current(partition).offline())));
+        loop.execute(() -> update(new ReplicaReport(
+                partition,
+                inSync.isEmpty() ? 0 : term,
+                inSync,
+                current(partition).offline())));
     }
 
     @Override

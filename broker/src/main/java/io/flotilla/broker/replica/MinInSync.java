@@ -50,7 +50,8 @@ final class MinInSync {
     }
 
     /** Returns the answer for an {@code acks=all} batch that must not be appended, or null if it may be. */
-    @Nullable ProduceResult refusal() {
+    @Nullable
+    ProduceResult refusal() {
         if (!lacksReplicas()) {
             return null;
         }
@@ -62,7 +63,8 @@ final class MinInSync {
 
     private boolean lacksReplicas() {
         RaftGroup group = replica.group();
-        if (!group.core().requiresMoreThanMajority() || group.core().inSyncReplicas().size() >= required) {
+        if (!group.core().requiresMoreThanMajority()
+                || group.core().inSyncReplicas().size() >= required) {
             return false;
         }
         return shard.clock().nanoTime() - changedNanos > JOIN_NANOS || group.votersOnLiveBrokers() < required;

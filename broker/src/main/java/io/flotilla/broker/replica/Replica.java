@@ -179,7 +179,8 @@ public final class Replica extends ReplicaView {
             done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage()));
             return;
         }
-        appendOrRefuse(batch, true, acks, deadlineNanos, acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
+        appendOrRefuse(
+                batch, true, acks, deadlineNanos, acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
     }
 
     MinInSync minInSync() {
@@ -495,7 +496,9 @@ public final class Replica extends ReplicaView {
 
         @Override
         public void inSyncChanged(NodeSet inSync) {
-            shard.announcer().inSync(id, term, inSync);
+            if (rules.announces(!inSync.isEmpty())) {
+                shard.announcer().inSync(id, term, inSync);
+            }
         }
 
         @Override

@@ -25,6 +25,11 @@ public class ServingRules {
         return lastIndex <= committedIndex;
     }
 
+    /** A leader announces the end of its term as well as its in-sync replicas. */
+    boolean announces(boolean leads) {
+        return true;
+    }
+
     /** A producer's batch must follow on its last one (KIP-98). */
     boolean checksSequences() {
         return true;

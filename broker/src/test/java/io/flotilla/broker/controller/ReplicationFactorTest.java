@@ -28,9 +28,13 @@ class ReplicationFactorTest {
                 .name(name)
                 .numPartitions(-1)
                 .replicationFactor((short) factor)
-                .assignments(brokers.length == 0 ? List.of() : List.of(new CreateTopicsRequest.Assignment(0, List.of(brokers))))
+                .assignments(
+                        brokers.length == 0
+                                ? List.of()
+                                : List.of(new CreateTopicsRequest.Assignment(0, List.of(brokers))))
                 .build();
-        CreateTopicsRequest request = CreateTopicsRequest.builder().topics(List.of(topic)).build();
+        CreateTopicsRequest request =
+                CreateTopicsRequest.builder().topics(List.of(topic)).build();
         return cluster.run(machine -> machine.createTopics(request)).topics().get(0);
     }
 
@@ -39,7 +43,12 @@ class ReplicationFactorTest {
                 .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
                         "t", List.of(new AlterPartitionReassignmentsRequest.Partition(0, List.of(brokers))))))
                 .build();
-        return ErrorCode.of(cluster.run(machine -> machine.alterReassignments(request)).responses().get(0).partitions().get(0).errorCode());
+        return ErrorCode.of(cluster.run(machine -> machine.alterReassignments(request))
+                .responses()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorCode());
     }
 
     private static void assertRefused(CreateTopicsResponse.Topic result, String advice) {
@@ -51,11 +60,16 @@ class ReplicationFactorTest {
     @CsvSource({"1, , 1", "2, , 1", "3, , 3", "5, , 3", "3, 1, 1", "5, 5, 5"})
     void theDefaultIsThreeWithThreeVotersUnlessItIsSet(int voters, String set, short expected) {
         Map<String, String> properties = new TreeMap<>();
-        properties.put("controller.quorum.voters", IntStream.range(0, voters).mapToObj(id -> id + "@127.0.0.1:" + (9092 + id)).collect(Collectors.joining(",")));
+        properties.put(
+                "controller.quorum.voters",
+                IntStream.range(0, voters)
+                        .mapToObj(id -> id + "@127.0.0.1:" + (9092 + id))
+                        .collect(Collectors.joining(",")));
         if (set != null) {
             properties.put("default.replication.factor", set);
         }
-        assertThat(create(Controllers.withBrokers(voters, properties), "t", -1).replicationFactor()).isEqualTo(expected);
+        assertThat(create(Controllers.withBrokers(voters, properties), "t", -1).replicationFactor())
+                .isEqualTo(expected);
     }
 
     @Test
@@ -66,7 +80,9 @@ class ReplicationFactorTest {
             create(cluster, "listed", -1, 0, 1);
             create(cluster, "t", 3);
             assertThat(reassign(cluster, 0, 1)).isEqualTo(ErrorCode.NONE);
-            assertThat(log.lines()).map(line -> line.substring(0, line.indexOf(" has 2 replicas"))).containsExactly("Topic placed", "Topic listed", "Partition t-0");
+            assertThat(log.lines())
+                    .map(line -> line.substring(0, line.indexOf(" has 2 replicas")))
+                    .containsExactly("Topic placed", "Topic listed", "Partition t-0");
         }
     }
 
@@ -94,6 +110,7 @@ class ReplicationFactorTest {
     @ParameterizedTest
     @CsvSource({"refuse", "round-up"})
     void groupsWorkOnTwoBrokersWhateverThePolicy(String policy) {
-        assertThat(create(cluster(2, policy), TopicNames.CONSUMER_OFFSETS, 2).replicationFactor()).isEqualTo((short) 2);
+        assertThat(create(cluster(2, policy), TopicNames.CONSUMER_OFFSETS, 2).replicationFactor())
+                .isEqualTo((short) 2);
     }
 }

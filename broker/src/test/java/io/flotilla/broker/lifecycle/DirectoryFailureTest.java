@@ -2,6 +2,7 @@ package io.flotilla.broker.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Replica;
@@ -10,6 +11,7 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.TooManyOpenFilesException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
@@ -64,6 +66,48 @@ class DirectoryFailureTest {
         cluster.start(VICTIM);
         assertThat(path(cluster.replica(VICTIM))).isEqualTo("/data2");
         assertThat(cluster.replica(VICTIM).group().core().isForgetful()).isTrue();
+    }
+
+    @Test
+    void everyBrokerKnowsThatAReplicaInAFailedDirectoryIsOfflineUntilItIsReCreated() {
+        failSyncs(VICTIM, "/data");
+        produce("b");
+        awaitOffline(VICTIM);
+        assertThat(cluster.broker(1).leaders().offline(cluster.replica(OTHER, 1).id()))
+                .isEqualTo(NodeSet.EMPTY);
+        cluster.register(VICTIM);
+        awaitTakenIn(VICTIM);
+        awaitOffline();
+    }
+
+    @Test
+    void anOnlyReplicaIsOfflineAndNoLeaderAcrossRestartsUntilItsDirectoryIsBack() {
+        cluster.reassign(VICTIM);
+        cluster.await(() -> !cluster.assignment().isPending());
+        cluster.awaitLeader();
+        failSyncs(VICTIM, "/data");
+        assertThat(cluster.produce(VICTIM, Batches.of("b")).error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+        awaitOffline(VICTIM);
+        assertThat(cluster.knownLeader(1)).isEqualTo(-1);
+
+        cluster.stop(VICTIM);
+        heal(VICTIM);
+        cluster.broker(VICTIM).breakDirectory("/data", true);
+        cluster.start(VICTIM);
+        cluster.awaitElections();
+        awaitOffline(VICTIM);
+
+        cluster.stop(VICTIM);
+        cluster.broker(VICTIM).breakDirectory("/data", false);
+        cluster.start(VICTIM);
+        awaitOffline();
+        cluster.await(() -> cluster.knownLeader(1) == VICTIM);
+    }
+
+    private void awaitOffline(int... brokers) {
+        PartitionId id = new PartitionId(TestCluster.topicId(TestCluster.TOPIC), 0);
+        cluster.await(() -> cluster.brokersRunning(true).stream()
+                .allMatch(broker -> cluster.broker(broker).leaders().offline(id).equals(NodeSet.of(brokers))));
     }
 
     /** It concerns one replica, not the directory, and others have what was there. */

@@ -26,11 +26,18 @@ class ForcedSyncsTest {
     private final int[] syncs = new int[TestCluster.BROKERS + 1];
 
     private void configure(String name, String value) {
-        cluster.configureTopic(Map.of("write.caching", "true", name, value, "flush.ms".equals(name) ? "retention.ms" : "flush.ms", "1000000"));
+        cluster.configureTopic(Map.of(
+                "write.caching",
+                "true",
+                name,
+                value,
+                "flush.ms".equals(name) ? "retention.ms" : "flush.ms",
+                "1000000"));
         cluster.loop.advance(1_000);
         for (int broker : cluster.brokersRunning(true)) {
             cluster.broker(broker).files.setFaults((operation, path) -> {
-                if (operation == MemoryFileSystem.Operation.SYNC && path.toString().endsWith(".log")) {
+                if (operation == MemoryFileSystem.Operation.SYNC
+                        && path.toString().endsWith(".log")) {
                     syncs[broker]++;
                 }
             });

@@ -8,6 +8,8 @@ import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.host.Outbox;
+import io.flotilla.raft.host.PeerFrame;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderAnnouncerTest {
     private static final PartitionId FIRST = new PartitionId(new UUID(1, 1), 0);
@@ -33,18 +37,26 @@ class LeaderAnnouncerTest {
 
     private final LeaderAnnouncer receiver = announcer(2, told);
 
+    /** The kind of each frame that arrived. */
+    private final List<Byte> kinds = new ArrayList<>();
+
+    private boolean linkDown;
+
     private LeaderAnnouncer announcer(int broker, Leaders leaders) {
         return new LeaderAnnouncer(broker, leaders, new Outbox(this::deliver, loop, memory, lost::add), loop);
     }
 
     private boolean deliver(int to, ByteBuf frame) {
-        receiver.receive(1, frame);
+        if (!linkDown) {
+            kinds.add(PeerFrame.kind(frame));
+            receiver.receive(1, frame);
+        }
         frame.release();
         return true;
     }
 
     private void lead(PartitionId partition) {
-        announcer.known(partition, 1, 7);
+        announcer.inSync(partition, 7, NodeSet.of(1, 2));
         loop.run();
     }
 
@@ -64,7 +76,78 @@ class LeaderAnnouncerTest {
     }
 
     @Test
-    void whoComesUpIsToldOfMoreLeadershipsThanOneFrameHolds() {
+    void formatVersionOneCarriesNewLeadershipsOnlyAndTheUpgradeSendsTheRest() {
+        announcer.repeatTo(2);
+        lead(FIRST);
+        announcer.inSync(FIRST, 7, NodeSet.of(1, 3));
+        lead(SECOND);
+        announcer.inSync(SECOND, 7, NodeSet.EMPTY);
+        announcer.offline(SECOND, true);
+        loop.run();
+        assertThat(kinds).containsExactly(LeaderAnnouncer.FRAME, LeaderAnnouncer.FRAME);
+        assertThat(told.leadership(FIRST).inSync()).isNull();
+
+        announcer.enableReports();
+        loop.run();
+        assertThat(told.leadership(FIRST).inSync()).isEqualTo(NodeSet.of(1, 3));
+        assertThat(told.leader(SECOND)).isNull();
+        assertThat(told.offline(SECOND)).isEqualTo(NodeSet.of(1));
+    }
+
+    @Test
+    void aFullReportWithdrawsWhatEndedWhileTheLinkWasDown() {
+        announcer.enableReports();
+        announcer.repeatTo(2);
+        lead(FIRST);
+        announcer.offline(SECOND, true);
+        loop.run();
+        PartitionId ofAnother = new PartitionId(FIRST.topicId(), 2);
+        told.set(ofAnother, 3, 1, NodeSet.of(3));
+        linkDown = true;
+        announcer.inSync(FIRST, 7, NodeSet.EMPTY);
+        announcer.offline(SECOND, false);
+        loop.run();
+        assertThat(told.leader(FIRST)).isNotNull();
+
+        linkDown = false;
+        announcer.repeatTo(2);
+        loop.run();
+        assertThat(told.leader(FIRST)).isNull();
+        assertThat(told.offline(SECOND)).isEqualTo(NodeSet.EMPTY);
+        assertThat(told.leader(ofAnother)).isEqualTo(new Leader(3, 1));
+    }
+
+    @Test
+    void aRestartedBrokerLeadsNothingBeforeItSaysSo() {
+        announcer.repeatTo(2);
+        receiver.heardFrom(1, 100);
+        lead(FIRST);
+        receiver.heardFrom(1, 100);
+        assertThat(told.leader(FIRST)).isNotNull();
+        receiver.heardFrom(1, 101);
+        assertThat(told.leader(FIRST)).isNull();
+    }
+
+    @Test
+    void changesOfOneTurnShareAFrameAndNoChangeSendsNone() {
+        announcer.enableReports();
+        announcer.repeatTo(2);
+        loop.run();
+        kinds.clear();
+        announcer.inSync(SECOND, 7, NodeSet.of(1));
+        lead(FIRST);
+        lead(FIRST);
+        announcer.offline(FIRST, false);
+        loop.advance(60_000);
+        assertThat(kinds).containsExactly(LeaderAnnouncer.REPORTS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whoComesUpIsToldOfMoreLeadershipsThanOneFrameHolds(boolean reports) {
+        if (reports) {
+            announcer.enableReports();
+        }
         for (int partition = 0; partition < 10_000; partition++) {
             lead(new PartitionId(FIRST.topicId(), partition));
         }

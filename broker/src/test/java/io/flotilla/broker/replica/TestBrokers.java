@@ -115,7 +115,7 @@ public abstract class TestBrokers extends TestMetadata {
 
     /** Has the announcements of leaders to a broker lost, or not any more. */
     void loseAnnouncements(int id, boolean lost) {
-        links.lose(id, LeaderAnnouncer.FRAME, lost);
+        links.lose(id, LeaderAnnouncer.REPORTS, lost);
     }
 
     /** Has everything lost that groups tell their replicas on a broker, or not any more. It still lives, and is asked and answers. */

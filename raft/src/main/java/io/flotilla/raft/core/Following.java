@@ -36,9 +36,7 @@ final class Following {
 
     /** True if this replica has heard a commit index of this term's leader, and has reached the highest one that it heard. */
     boolean hasReachedLeaderCommit() {
-        return leaderCommit > 0
-                && log.commitIndex() >= leaderCommit
-                && log.termAt(log.commitIndex()) == replica.term();
+        return leaderCommit > 0 && log.commitIndex() >= leaderCommit && log.termAt(log.commitIndex()) == replica.term();
     }
 
     /** True while the log is about to be replaced, so that nothing can be appended to it. */

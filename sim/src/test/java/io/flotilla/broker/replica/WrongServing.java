@@ -4,6 +4,13 @@ package io.flotilla.broker.replica;
 public final class WrongServing {
     private WrongServing() {}
 
+    public static final ServingRules RESIGNATION_NOT_ANNOUNCED = new ServingRules() {
+        @Override
+        boolean announces(boolean leads) {
+            return leads;
+        }
+    };
+
     public static final ServingRules FETCH_BEYOND_THE_HIGH_WATERMARK = new ServingRules() {
         @Override
         long readable(long highWatermark, long logEndOffset) {

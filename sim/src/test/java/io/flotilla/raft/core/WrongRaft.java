@@ -4,6 +4,13 @@ package io.flotilla.raft.core;
 public final class WrongRaft {
     private WrongRaft() {}
 
+    public static final SafetyRules IN_SYNC_WITHOUT_CATCHING_UP = new SafetyRules() {
+        @Override
+        boolean mayJoinInSync(boolean caughtUp) {
+            return true;
+        }
+    };
+
     public static final SafetyRules LEADER_COUNTS_ITSELF_BEFORE_DURABLE = new SafetyRules() {
         @Override
         long leaderMatch(long durableIndex, long lastIndex) {

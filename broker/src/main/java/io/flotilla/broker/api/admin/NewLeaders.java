@@ -4,10 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ClusterView.PartitionView;
-import io.flotilla.broker.metadata.LeaderTable;
-import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Steps;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +43,12 @@ public final class NewLeaders {
     }
 
     private <R> void look(
-            EventLoop loop, List<String> topics, long startNanos, long timeoutMs, R response, CompletableFuture<R> done) {
+            EventLoop loop,
+            List<String> topics,
+            long startNanos,
+            long timeoutMs,
+            R response,
+            CompletableFuture<R> done) {
         long waitedMs = (clock.nanoTime() - startNanos) / 1_000_000;
         boolean needsFollowers = waitedMs < MAX_IN_SYNC_WAIT_MS;
         List<TopicInfo> known = topics.stream()
@@ -54,19 +56,21 @@ public final class NewLeaders {
                 .filter(Objects::nonNull)
                 .toList();
         boolean isAwaited = known.stream().mapToInt(TopicInfo::partitions).sum() <= MOST_AWAITED;
-        boolean isReady =
-                known.size() == topics.size() && (!isAwaited || known.stream().allMatch(topic -> isLed(topic, needsFollowers)));
+        boolean isReady = known.size() == topics.size()
+                && (!isAwaited || known.stream().allMatch(topic -> isLed(topic, needsFollowers)));
         if (isReady || waitedMs >= timeoutMs) {
             done.complete(response);
         } else {
-            loop.schedule(() -> Steps.take(done, () -> look(loop, topics, startNanos, timeoutMs, response, done)), LOOK_MS);
+            loop.schedule(
+                    () -> Steps.take(done, () -> look(loop, topics, startNanos, timeoutMs, response, done)), LOOK_MS);
         }
     }
 
     private boolean isLed(TopicInfo topic, boolean needsFollowers) {
         for (int partition = 0; partition < topic.partitions(); partition++) {
             PartitionView view = cluster.partition(topic, partition);
-            boolean lacksFollowers = view.inSync().size() + view.offline().size() < view.replicas().size();
+            boolean lacksFollowers = view.inSync().size() + view.offline().size()
+                    < view.replicas().size();
             if (view.leaderEpoch() < 0 || needsFollowers && lacksFollowers) {
                 return false;
             }

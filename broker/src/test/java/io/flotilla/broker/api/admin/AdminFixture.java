@@ -14,7 +14,6 @@ import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ControllerChannel;
-import io.flotilla.broker.metadata.LeaderTable;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -77,7 +76,14 @@ public final class AdminFixture {
                 loop);
         log = new TestPartition(loop, both(metadata, host));
         leader = new MetadataLeader(host);
-        elected = new NewLeaders(metadata, partition -> new LeaderTable.Leader(0, 1), loop);
+        Leaders prompt = new Leaders();
+        metadata.subscribe(image -> image.topics().forEach(topic -> {
+            for (int i = 0; i < topic.partitions(); i++) {
+                prompt.set(new PartitionId(topic.id(), i), 0, 1);
+            }
+        }));
+        elected = new NewLeaders(
+                new ClusterView(new BrokerInfo(0, "self", 9092, null), metadata, prompt, liveness), loop);
         view = new ClusterView(new BrokerInfo(0, "self", 9092, null), metadata, leaders, liveness);
         log.lead();
         leaders.set(PartitionId.METADATA, 0, 1);

@@ -9,6 +9,8 @@ import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
@@ -185,6 +187,20 @@ class MetadataHandlerTest {
         assertThat(first).isDone();
         assertThat(second).isDone();
         assertThat(cluster.asked).hasSize(1);
+    }
+
+    @Test
+    void aReplicaThatItsBrokerReportsAsOfflineIsNotInSync() {
+        PartitionId id = new PartitionId(cluster.create("reported", 1, 3).id(), 0);
+        cluster.leaders.set(id, 0, 6, NodeSet.of(0, 1, 2));
+        cluster.leaders.setOffline(id, 2, true);
+        MetadataResponse.Partition partition = cluster.ask(handler, NEWEST, byName("reported"))
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0);
+        assertThat(partition.isrNodes()).containsExactlyInAnyOrder(0, 1);
+        assertThat(partition.offlineReplicas()).containsExactly(2);
     }
 
     /** Kafka's clients take nothing from an answer without brokers, and ask again. */

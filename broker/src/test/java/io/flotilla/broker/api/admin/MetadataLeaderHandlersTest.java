@@ -7,6 +7,7 @@ import io.flotilla.broker.api.internal.RegisterBrokerHandler;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
@@ -53,7 +54,7 @@ class MetadataLeaderHandlersTest {
 
     @Test
     void anAnswerWaitsForTheNewLeaders() {
-        NewLeaders newLeaders = new NewLeaders(cluster.metadata, cluster.leaders, cluster.loop);
+        NewLeaders newLeaders = new NewLeaders(cluster.view, cluster.loop);
         CompletableFuture<CreateTopicsResponse> answer =
                 new CreateTopicsHandler(cluster.leader, newLeaders).handle(cluster.context(7), CREATE);
         cluster.loop.run();
@@ -64,8 +65,34 @@ class MetadataLeaderHandlersTest {
     }
 
     @Test
+    void anAnswerWaitsAMomentForFollowersToBeInSync() {
+        CreateTopicsHandler handler =
+                new CreateTopicsHandler(cluster.leader, new NewLeaders(cluster.view, cluster.loop));
+        List<CompletableFuture<CreateTopicsResponse>> answers = new ArrayList<>();
+        for (String name : List.of("healthy", "slow")) {
+            CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
+                    .name(name)
+                    .numPartitions(1)
+                    .replicationFactor((short) 3)
+                    .build();
+            answers.add(handler.handle(
+                    cluster.context(7),
+                    CreateTopicsRequest.builder().topics(List.of(topic)).build()));
+            cluster.loop.run();
+            cluster.leaders.set(new PartitionId(cluster.image().topic(name).id(), 0), 1, 1, NodeSet.of(0, 1));
+        }
+        cluster.loop.advance(100);
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        cluster.leaders.set(new PartitionId(cluster.image().topic("healthy").id(), 0), 1, 1, NodeSet.of(0, 1, 2));
+        cluster.loop.advance(10);
+        assertThat(answers).map(CompletableFuture::isDone).containsExactly(true, false);
+        cluster.loop.advance(NewLeaders.MAX_IN_SYNC_WAIT_MS);
+        assertThat(answers.get(1)).isDone();
+    }
+
+    @Test
     void theLeadersOfManyPartitionsAreNotWaitedFor() {
-        NewLeaders newLeaders = new NewLeaders(cluster.metadata, cluster.leaders, cluster.loop);
+        NewLeaders newLeaders = new NewLeaders(cluster.view, cluster.loop);
         CreateTopicsHandler handler = new CreateTopicsHandler(cluster.leader, newLeaders);
         List<CreateTopicsRequest.Topic> most = new ArrayList<>();
         for (int i = 0; i < NewLeaders.MOST_AWAITED; i++) {
@@ -93,7 +120,7 @@ class MetadataLeaderHandlersTest {
 
     @Test
     void anAnswerWithoutNewLeadersComesWhenTimeIsUp() {
-        NewLeaders newLeaders = new NewLeaders(cluster.metadata, cluster.leaders, cluster.loop);
+        NewLeaders newLeaders = new NewLeaders(cluster.view, cluster.loop);
         CreateTopicsRequest hurried = CreateTopicsRequest.builder()
                 .topics(List.of(TOPIC))
                 .timeoutMs(50)

@@ -1,0 +1,98 @@
+package io.flotilla.broker;
+
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.lifecycle.CatchUp;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.replica.Replica;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports in-sync replicas to the other brokers once they can read such reports, and keeps a starting broker from being ready until its
+ * replicas have caught up. A broker that was ready stays ready: a replica that lags later must not take the others out of service.
+ */
+@NullMarked
+final class InSyncComponent implements Component {
+    private static final long POLL_MS = 20;
+    private static final int MAX_NAMES = 5;
+
+    private final BrokerParts parts;
+    private final CatchUp catchUp;
+    private final PeriodicTask poll;
+    private volatile @Nullable String problem = "replicas are catching up";
+
+    InSyncComponent(BrokerParts parts) {
+        this.parts = parts;
+        this.catchUp = new CatchUp(
+                parts.config().nodeId(),
+                parts.replicas(),
+                parts.leaders(),
+                parts.view(),
+                parts.environment().clock());
+        this.poll = PeriodicTask.everyAsync(parts.metadataLoop(), POLL_MS, this::check);
+        parts.metrics()
+                .gauge(
+                        "flotilla_partitions_under_replicated",
+                        "Partitions led by this broker that have a replica out of sync")
+                .follow(() -> parts.replicas().all().stream()
+                        .filter(this::isUnderReplicated)
+                        .count());
+    }
+
+    @Override
+    public void start() {
+        // Not in metadataChanged: the metadata partition has a leader before this broker is registered.
+        parts.metadata().subscribe(image -> {
+            if (image.features().formatVersion() >= 2) {
+                parts.shards().enableReports();
+            }
+        });
+    }
+
+    @Override
+    public void metadataLoaded() {
+        poll.start(0);
+    }
+
+    private CompletionStage<?> check() {
+        if (!parts.replicas().allOpened()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return catchUp.behind().thenAcceptAsync(this::conclude, parts.metadataLoop());
+    }
+
+    private void conclude(List<String> behind) {
+        if (!behind.isEmpty()) {
+            problem = "replicas are not in sync yet: "
+                    + String.join(", ", behind.subList(0, Math.min(behind.size(), MAX_NAMES)))
+                    + (behind.size() > MAX_NAMES ? " and " + (behind.size() - MAX_NAMES) + " more" : "");
+        } else if (parts.replicas().allOpened()) {
+            problem = null;
+            poll.stop();
+        }
+    }
+
+    private boolean isUnderReplicated(Replica replica) {
+        TopicInfo topic = parts.view().image().topic(replica.id().topicId());
+        int partition = replica.id().partition();
+        return replica.isLeading()
+                && topic != null
+                && parts.view().partition(topic, partition).inSync().size()
+                        < topic.assignments().get(partition).origin().size();
+    }
+
+    @Override
+    public @Nullable String readinessProblem() {
+        return problem;
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        poll.stop();
+        return CompletableFuture.completedFuture(null);
+    }
+}

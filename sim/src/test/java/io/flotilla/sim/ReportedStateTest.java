@@ -1,0 +1,283 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.AlterConfigsResponse;
+import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
+import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
+import io.flotilla.wire.message.DescribeTopicPartitionsResponse;
+import io.flotilla.wire.message.MetadataRequest;
+import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What Metadata and DescribeTopicPartitions say on every broker, and when a broker is ready. Brokers 4 and 5 do not vote on the metadata. */
+class ReportedStateTest {
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private CalmCluster cluster = new CalmCluster();
+
+    private record State(int leader, List<Integer> inSync, List<Integer> offline) {}
+
+    private void create(Integer... replicas) {
+        CreateTopicsRequest create = CreateTopicsRequest.builder()
+                .topics(List.of(CreateTopicsRequest.Topic.builder()
+                        .name("t")
+                        .numPartitions(-1)
+                        .replicationFactor((short) -1)
+                        .assignments(List.of(new CreateTopicsRequest.Assignment(0, List.of(replicas))))
+                        .build()))
+                .timeoutMs(5_000)
+                .build();
+        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
+                        .get(0)
+                        .errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(state(3)).isEqualTo(new State(replicas[0], List.of(replicas), List.of()));
+    }
+
+    private MetadataResponse metadata(int broker) {
+        MetadataRequest request = MetadataRequest.builder()
+                .topics(List.of(MetadataRequest.Topic.builder().name("t").build()))
+                .build();
+        return cluster.await(cluster.call(broker, request, 12, MetadataResponse.class, answer -> answer));
+    }
+
+    private State state(int broker) {
+        MetadataResponse.Partition partition =
+                metadata(broker).topics().get(0).partitions().get(0);
+        return new State(partition.leaderId(), partition.isrNodes(), partition.offlineReplicas());
+    }
+
+    private void assertReported(int leader, List<Integer> inSync, List<Integer> offline, int... brokers) {
+        cluster.run(100);
+        DescribeTopicPartitionsRequest request = DescribeTopicPartitionsRequest.builder()
+                .topics(List.of(new DescribeTopicPartitionsRequest.Topic("t")))
+                .build();
+        for (int broker : brokers) {
+            var described = cluster.await(
+                    cluster.call(broker, request, 0, DescribeTopicPartitionsResponse.class, answer -> answer.topics()
+                            .get(0)
+                            .partitions()
+                            .get(0)));
+            assertThat(state(broker))
+                    .as("on broker %d", broker)
+                    .isEqualTo(new State(leader, inSync, offline))
+                    .isEqualTo(new State(described.leaderId(), described.isrNodes(), described.offlineReplicas()));
+        }
+    }
+
+    private ErrorCode produce(int broker, int bytes) {
+        try (RecordBatchBuilder batch = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
+            batch.append(0, null, Unpooled.wrappedBuffer(new byte[bytes]), List.of());
+            ProduceRequest request = ProduceRequest.builder()
+                    .transactionalId(null)
+                    .acks((short) -1)
+                    .timeoutMs(5_000)
+                    .topicData(List.of(ProduceRequest.Topic.builder()
+                            .name("t")
+                            .partitionData(List.of(new ProduceRequest.Partition(0, batch.build())))
+                            .build()))
+                    .build();
+            return cluster.await(cluster.call(
+                    broker,
+                    request,
+                    9,
+                    ProduceResponse.class,
+                    answer -> ErrorCode.of(answer.responses()
+                            .get(0)
+                            .partitionResponses()
+                            .get(0)
+                            .errorCode())));
+        }
+    }
+
+    private void reassign(Integer... replicas) {
+        AlterPartitionReassignmentsRequest move = AlterPartitionReassignmentsRequest.builder()
+                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
+                        "t", List.of(new AlterPartitionReassignmentsRequest.Partition(0, List.of(replicas))))))
+                .build();
+        assertThat(cluster.ask(
+                        move,
+                        AlterPartitionReassignmentsResponse.class,
+                        AlterPartitionReassignmentsResponse::errorCode))
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    private void throttleCopying(int bytesPerSecond) {
+        AlterConfigsRequest request = AlterConfigsRequest.builder()
+                .resources(List.of(new AlterConfigsRequest.Resource(
+                        ConfigResource.BROKER,
+                        "",
+                        List.of(new AlterConfigsRequest.Config(
+                                "leader.replication.throttled.rate", String.valueOf(bytesPerSecond))))))
+                .build();
+        assertThat(cluster.ask(request, AlterConfigsResponse.class, answer -> answer.responses()
+                        .get(0)
+                        .errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    /** Leaves broker 3 with an empty disk, eight seconds into a copy that takes twenty. */
+    private void wipeBrokerThree() {
+        create(1, 2, 3);
+        for (int i = 0; i < 100; i++) {
+            assertThat(produce(1, 10_000)).isEqualTo(ErrorCode.NONE);
+        }
+        throttleCopying(50_000);
+        cluster.broker(3).kill();
+        cluster.broker(3).disk().replace();
+        cluster.broker(3).start();
+        cluster.run(8_000);
+        assertThat(cluster.broker(3).isReady()).isFalse();
+        assertThat(cluster.broker(3).broker().health().problems()).containsExactly("replicas are not in sync yet: t-0");
+    }
+
+    private void assertThatBrokerOneMayStopOnceThreeIsReady() {
+        cluster.runUntil(cluster.broker(3)::isReady);
+        cluster.broker(1).kill();
+        cluster.run(2_000);
+        assertThat(produce(state(2).leader(), 1)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aWipedBrokerIsNeitherInSyncNorReadyUntilItCanStandInForAnother() {
+        cluster.start(4);
+        wipeBrokerThree();
+        assertReported(1, List.of(1, 2), List.of(), 1, 2, 3, 4);
+        assertThatBrokerOneMayStopOnceThreeIsReady();
+        assertReported(state(2).leader(), List.of(2, 3), List.of(1), 2, 3, 4);
+    }
+
+    @Test
+    void inFormatVersionOneReadinessWaitsToo() {
+        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", "false"));
+        cluster.start(3);
+        wipeBrokerThree();
+        assertThat(cluster.image(1).features().formatVersion()).isEqualTo(1);
+        assertReported(1, List.of(1, 2, 3), List.of(), 1, 2, 3);
+        assertThatBrokerOneMayStopOnceThreeIsReady();
+    }
+
+    @Test
+    void aReplicaThatAReassignmentAddsDoesNotDelayReadiness() {
+        cluster.start(4);
+        create(1, 2, 3);
+        for (int i = 0; i < 100; i++) {
+            produce(1, 10_000);
+        }
+        throttleCopying(10_000);
+        reassign(1, 2, 4);
+        cluster.broker(4).kill();
+        cluster.broker(4).start();
+        cluster.runUntil(cluster.broker(4)::isReady);
+        assertReported(1, List.of(1, 2, 3), List.of(), 1, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aWipedBrokerGetsReadyWhileAReassignmentWaitsForADeadOne(int staying) {
+        cluster.start(4);
+        create(1, 2, 3);
+        cluster.broker(4).kill();
+        reassign(1, staying, 4);
+        cluster.broker(3).kill();
+        cluster.broker(3).disk().replace();
+        cluster.broker(3).start();
+        cluster.runUntil(cluster.broker(3)::isReady);
+        assertReported(1, List.of(1, 2), List.of(4), 1, 3);
+    }
+
+    @Test
+    void aFollowerWhoseDiskHangsLeavesTheInSyncReplicasAndComesBack() {
+        cluster = new CalmCluster(Map.of("replica.lag.time.max.ms", "2000"));
+        cluster.start(5);
+        create(1, 2, 4);
+        cluster.broker(4).process().hangDisk();
+        assertThat(produce(1, 1)).isEqualTo(ErrorCode.NONE);
+        cluster.run(1_000);
+        assertReported(1, List.of(1, 2, 4), List.of(), 1, 5);
+        cluster.run(1_000);
+        assertReported(1, List.of(1, 2), List.of(), 1, 2, 3, 5);
+        cluster.broker(4).process().resumeDisk();
+        assertReported(1, List.of(1, 2, 4), List.of(), 1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void aLeaderThatLostItsMajorityIsNoLeaderAndItsBrokerStillGetsReady() {
+        cluster.start(5);
+        create(1, 4, 5);
+        cluster.broker(4).kill();
+        cluster.broker(5).kill();
+        cluster.run(1_500);
+        assertReported(-1, List.of(), List.of(4, 5), 1, 2, 3);
+        assertThat(ErrorCode.of(metadata(2).topics().get(0).partitions().get(0).errorCode()))
+                .isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+
+        cluster.broker(1).kill();
+        cluster.broker(1).start();
+        cluster.runUntil(cluster.broker(1)::isReady);
+        assertReported(-1, List.of(), List.of(4, 5), 1, 2, 3);
+
+        cluster.broker(4).start();
+        cluster.runUntil(cluster.broker(4)::isReady);
+        assertReported(state(1).leader(), List.of(1, 4), List.of(5), 1, 2, 3, 4);
+    }
+
+    @Test
+    void acksAllIsRefusedWhileFewerThanTheBrokersMinimumAreInSync() {
+        cluster = new CalmCluster(Map.of("min.insync.replicas", "3"));
+        cluster.start(3);
+        create(1, 2, 3);
+        assertThat(produce(1, 1)).isEqualTo(ErrorCode.NONE);
+        cluster.broker(2).kill();
+        cluster.runUntil(() -> !cluster.broker(1).broker().view().isAlive(2));
+        assertThat(produce(1, 1)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        cluster.broker(2).start();
+        cluster.runUntil(cluster.broker(2)::isReady);
+        assertThat(produce(1, 1)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aClusterThatStartsAsAWholeGetsReady() {
+        cluster.start(3);
+        create(1, 2, 3);
+        produce(1, 1);
+        List<SimBroker> all = List.of(cluster.broker(1), cluster.broker(2), cluster.broker(3));
+        all.forEach(SimBroker::kill);
+        all.forEach(SimBroker::start);
+        cluster.runUntil(() -> all.stream().allMatch(SimBroker::isReady));
+        assertReported(cluster.leaderOf("t-0"), List.of(1, 2, 3), List.of(), 1, 2, 3);
+    }
+
+    @Test
+    void theControllerIsALiveBrokerEvenWithoutAMetadataLeader() {
+        cluster.start(4);
+        create(1, 2, 3);
+        int leader = cluster.leaderOf("__cluster_metadata-0");
+        assertThat(metadata(4).controllerId()).isEqualTo(leader);
+        cluster.broker(leader).kill();
+        cluster.broker(leader % 3 + 1).kill();
+        cluster.run(2_000);
+        MetadataResponse answer = metadata(4);
+        assertThat(answer.brokers())
+                .map(MetadataResponse.Broker::nodeId)
+                .hasSize(2)
+                .contains(answer.controllerId());
+    }
+}
