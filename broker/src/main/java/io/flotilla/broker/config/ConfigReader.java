@@ -15,6 +15,9 @@ import java.util.TreeMap;
  * what was added earlier. Used once.
  */
 final class ConfigReader {
+    private static final List<ValueType> NO_SECRETS =
+            List.of(ValueType.BOOLEAN, ValueType.SHORT, ValueType.INT, ValueType.LONG, ValueType.DOUBLE);
+
     private final ConfigDraft draft;
     private final IgnoredSettings ignored = new IgnoredSettings();
 
@@ -90,7 +93,7 @@ final class ConfigReader {
             return;
         }
         // The message quotes the value, so Kafka's texts, which may be secrets, are left out.
-        if (BrokerProperties.all().containsKey(entry.name())) {
+        if (BrokerProperties.all().containsKey(entry.name()) || NO_SECRETS.contains(property.type())) {
             Optional<String> mistake = TypingMistakes.find(entry);
             if (mistake.isPresent()) {
                 draft.problem(entry, mistake.get());

@@ -48,17 +48,16 @@ public final class ListenerProperties {
                             + " Unset: the listener named PLAINTEXT, or else the first that is not a controller listener.");
 
     public static final Property<List<String>> CONTROLLER_LISTENERS = Property.parsed(
-                    "controller.listener.names", ValueType.LIST, "listener names", text -> Parsers.items(text).stream()
+                    "controller.listener.names", ValueType.LIST, "listener names", text -> items(text).stream()
                             .map(ListenerProperties::name)
                             .toList())
             .emptyIsUnset()
             .doc("Listeners that accept only other brokers. `controller.quorum.voters` usually names their addresses.");
 
     public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = Property.parsed(
-                    "controller.quorum.bootstrap.servers",
-                    ValueType.LIST,
-                    "host:port,...",
-                    text -> Parsers.items(text).stream().map(HostPort::parse).toList())
+                    "controller.quorum.bootstrap.servers", ValueType.LIST, "host:port,...", text -> items(text).stream()
+                            .map(HostPort::parse)
+                            .toList())
             .emptyIsUnset()
             .doc(
                     "Without `controller.quorum.voters` it may name only this broker, which then forms a cluster of its own."
@@ -68,7 +67,7 @@ public final class ListenerProperties {
 
     private static List<Endpoint> endpoints(String text) {
         List<Endpoint> endpoints = new ArrayList<>();
-        for (String item : Parsers.items(text)) {
+        for (String item : items(text)) {
             String[] parts = item.split("://", 2);
             if (parts.length < 2) {
                 throw new IllegalArgumentException(
@@ -85,7 +84,7 @@ public final class ListenerProperties {
 
     private static SortedMap<String, SecurityProtocol> protocols(String text) {
         SortedMap<String, SecurityProtocol> protocols = new TreeMap<>();
-        for (String item : Parsers.items(text)) {
+        for (String item : items(text)) {
             String[] parts = item.split(":", 2);
             if (parts.length < 2) {
                 throw new IllegalArgumentException("'" + item + "' must be NAME:PROTOCOL, such as INTERNAL:PLAINTEXT");
@@ -104,6 +103,11 @@ public final class ListenerProperties {
                 .orElseThrow(
                         () -> new IllegalArgumentException("'" + text + "' is not a security protocol; must be one of "
                                 + Arrays.toString(SecurityProtocol.values())));
+    }
+
+    /** Older versions of Kafka skip an empty item, so their files may end a list with a comma. */
+    private static List<String> items(String text) {
+        return Parsers.items(text.replaceFirst(",$", ""));
     }
 
     /** Kafka compares listener names without regard to case. */

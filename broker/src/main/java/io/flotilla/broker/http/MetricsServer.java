@@ -34,7 +34,10 @@ public final class MetricsServer implements AutoCloseable {
         try {
             server = new NettyHttpServer(address, pages, HttpLimits.DEFAULT);
         } catch (IOException e) {
-            throw new IOException("cannot serve metrics on " + address + ": " + e.getMessage(), e);
+            throw new IOException(
+                    "cannot serve metrics on " + address + ": " + e.getMessage()
+                            + "; each broker on a machine needs its own metrics.listener",
+                    e);
         }
     }
 

@@ -125,7 +125,7 @@ class KafkaFilesTest {
     void eachListenerServesClientsOrBrokersOrBoth() {
         Listeners listeners = config("""
                 listeners=outside://0.0.0.0:9094,INSIDE://0.0.0.0:9092,CONTROLLER://0.0.0.0:9093
-                advertised.listeners=INSIDE://broker:9092,OUTSIDE://example.com:19094
+                advertised.listeners=INSIDE://broker:9092,OUTSIDE://example.com:19094,
                 listener.security.protocol.map=Inside:plaintext,OUTSIDE:PLAINTEXT
                 inter.broker.listener.name=inside
                 controller.listener.names=CONTROLLER

@@ -71,6 +71,7 @@ class PropertyFileTest {
             log.dirs=data/server // the big disk | a comment after a value
             broker.rack=a ; first floor          | a comment after a value
             num.partitions=3 #three              | a comment after a value
+            num.replica.fetchers=3 # three       | a comment after a value
             log.dirs=~/flotilla                  | ~ is not expanded
             log.dirs=/a,~alice/b                 | ~ is not expanded
             log.dirs=/home/$USER/data            | variables are not expanded
