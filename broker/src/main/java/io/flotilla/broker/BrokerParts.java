@@ -19,6 +19,7 @@ import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -39,6 +40,7 @@ import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.wire.message.ApiMessage;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -262,6 +264,10 @@ final class BrokerParts {
 
     Environment environment() {
         return environment;
+    }
+
+    List<InternalTopic> internalTopics() {
+        return components.internalTopics();
     }
 
     Metrics metrics() {

@@ -59,6 +59,7 @@ final class ControllerComponent implements Component {
                 (term, timers, maxBatchBytes) -> new ClusterController(
                         term,
                         parts.config(),
+                        parts.internalTopics(),
                         parts.shards(),
                         parts.environment().random().newGenerator(),
                         parts.directories()::logs),

@@ -17,6 +17,7 @@ import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupSettings;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
@@ -50,6 +51,11 @@ final class GroupComponent implements Component {
     @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.
     private void createTopic() {
         internalTopics.ensure(GroupCoordinators.TOPIC);
+    }
+
+    @Override
+    public List<InternalTopic> internalTopics() {
+        return List.of(GroupCoordinators.topic(parts.config()));
     }
 
     @Override

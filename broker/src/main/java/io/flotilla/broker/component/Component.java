@@ -1,6 +1,7 @@
 package io.flotilla.broker.component;
 
 import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.model.LogId;
@@ -18,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 public interface Component {
     /** The APIs that this component answers. Called once, before {@link #start}. */
     default List<Handler<?, ?>> handlers() {
+        return List.of();
+    }
+
+    /** The topics that hold this component's state. Any thread. */
+    default List<InternalTopic> internalTopics() {
         return List.of();
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.broker.component;
 
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.model.LogId;
@@ -31,6 +32,13 @@ public final class Components implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         return all.stream().flatMap(component -> component.handlers().stream()).toList();
+    }
+
+    @Override
+    public List<InternalTopic> internalTopics() {
+        return all.stream()
+                .flatMap(component -> component.internalTopics().stream())
+                .toList();
     }
 
     @Override

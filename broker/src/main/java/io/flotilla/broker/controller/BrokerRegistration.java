@@ -3,18 +3,17 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.Endpoint;
-import io.flotilla.broker.config.GroupProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.Disks;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -38,6 +37,7 @@ final class BrokerRegistration {
     private final MetadataState state;
     private final Liveness liveness;
     private final BrokerConfig config;
+    private final TopicDefaults defaults;
     private final RandomGenerator random;
     private final Supplier<List<LogId>> logs;
 
@@ -49,11 +49,13 @@ final class BrokerRegistration {
             MetadataState state,
             Liveness liveness,
             BrokerConfig config,
+            TopicDefaults defaults,
             RandomGenerator random,
             Supplier<List<LogId>> logs) {
         this.state = state;
         this.liveness = liveness;
         this.config = config;
+        this.defaults = defaults;
         this.random = random;
         this.logs = logs;
     }
@@ -96,7 +98,7 @@ final class BrokerRegistration {
                     broker(request).recordedEndpoints())));
         }
         if (!state.brokers.containsKey(request.brokerId())) {
-            records.addAll(replicasOfOffsets(request.brokerId()));
+            records.addAll(replicasOfInternalTopics(request.brokerId()));
         }
         // In the same batch, so that a new cluster is at its highest levels when its last voter becomes ready.
         records.addAll(new FeatureUpgrades(state, voters, liveness)
@@ -120,20 +122,19 @@ final class BrokerRegistration {
 
     /** Before the broker's own record, by which partitions of which it has no log are known to have had one. */
     private List<MachineRecord> beginAnew() {
-        return new TopicsOnDisk(new TopicDefaults(state, config), config.nodeId()).records(logs.get());
+        return new TopicsOnDisk(defaults, config.nodeId()).records(logs.get());
     }
 
-    /**
-     * A group may have come while there were too few brokers for the replicas that {@link TopicNames#CONSUMER_OFFSETS} has where
-     * nobody has said how many: those that join later take them.
-     */
-    private List<MachineRecord> replicasOfOffsets(int newcomer) {
-        TopicInfo offsets = state.topicsByName.get(TopicNames.CONSUMER_OFFSETS);
-        boolean isSet = config.explicit(GroupProperties.OFFSETS_REPLICATION_FACTOR) != null;
-        return offsets == null || isSet
-                ? List.of()
-                : new Reassignments(state)
-                        .addReplicas(offsets, newcomer, config.get(GroupProperties.OFFSETS_REPLICATION_FACTOR));
+    /** Gives a new broker replicas of the internal topics that were created while the cluster had too few brokers. */
+    private List<MachineRecord> replicasOfInternalTopics(int newcomer) {
+        List<MachineRecord> records = new ArrayList<>();
+        for (InternalTopic internal : defaults.internalTopics()) {
+            TopicInfo topic = state.topicsByName.get(internal.name());
+            if (topic != null && !internal.strictReplication()) {
+                records.addAll(new Reassignments(state).addReplicas(topic, newcomer, internal.replicationFactor()));
+            }
+        }
+        return records;
     }
 
     private void check(RegisterBrokerRequest request) {

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.StorageProperties;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
@@ -52,6 +53,7 @@ public final class ClusterController implements StateMachine {
     private final MetadataLoader loader = new MetadataLoader();
     private final int term;
     private final BrokerConfig config;
+    private final List<InternalTopic> internalTopics;
     private final Liveness liveness;
     private final RandomGenerator random;
     private final Supplier<List<LogId>> logs;
@@ -67,9 +69,15 @@ public final class ClusterController implements StateMachine {
      * @param logs those on this broker's disks, by which metadata begins anew that was lost
      */
     public ClusterController(
-            int term, BrokerConfig config, Liveness liveness, RandomGenerator random, Supplier<List<LogId>> logs) {
+            int term,
+            BrokerConfig config,
+            List<InternalTopic> internalTopics,
+            Liveness liveness,
+            RandomGenerator random,
+            Supplier<List<LogId>> logs) {
         this.term = term;
         this.config = config;
+        this.internalTopics = internalTopics;
         this.liveness = liveness;
         this.random = random;
         this.logs = logs;
@@ -145,7 +153,7 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request) {
-        return new TopicCreation(state, config, layers(), liveness, random).create(request);
+        return new TopicCreation(state, config, defaults(), layers(), liveness, random).create(request);
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
@@ -178,7 +186,11 @@ public final class ClusterController implements StateMachine {
     }
 
     private BrokerRegistration registration() {
-        return new BrokerRegistration(state, liveness, config, random, logs);
+        return new BrokerRegistration(state, liveness, config, defaults(), random, logs);
+    }
+
+    private TopicDefaults defaults() {
+        return new TopicDefaults(state, config, internalTopics);
     }
 
     private ConfigLayers layers() {

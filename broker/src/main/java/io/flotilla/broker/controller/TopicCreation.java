@@ -44,9 +44,14 @@ final class TopicCreation {
     private final Set<String> created = new HashSet<>();
 
     TopicCreation(
-            MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness, RandomGenerator random) {
+            MetadataState state,
+            BrokerConfig config,
+            TopicDefaults defaults,
+            ConfigLayers layers,
+            Liveness liveness,
+            RandomGenerator random) {
         this.state = state;
-        this.defaults = new TopicDefaults(state, config);
+        this.defaults = defaults;
         this.layers = layers;
         this.random = random;
         this.evenFactors = EvenFactorPolicy.of(config);

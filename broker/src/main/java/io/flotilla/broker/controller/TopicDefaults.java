@@ -2,34 +2,36 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.GroupProperties;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
-import io.flotilla.broker.metadata.TopicNames;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
-/** What a new topic is like where its creator does not say: {@link TopicNames#CONSUMER_OFFSETS} is unlike others. */
+/** What a new topic is like where its creator does not say: an {@link InternalTopic} is unlike others. */
 final class TopicDefaults {
     private final MetadataState state;
     private final BrokerConfig config;
+    private final List<InternalTopic> internalTopics;
 
-    TopicDefaults(MetadataState state, BrokerConfig config) {
+    TopicDefaults(MetadataState state, BrokerConfig config, List<InternalTopic> internalTopics) {
         this.state = state;
         this.config = config;
+        this.internalTopics = internalTopics;
     }
 
     int partitions(String topic) {
-        return config.get(isOffsets(topic) ? GroupProperties.OFFSETS_PARTITIONS : BrokerProperties.NUM_PARTITIONS);
+        return internal(topic).map(InternalTopic::partitions).orElse(config.get(BrokerProperties.NUM_PARTITIONS));
     }
 
     int replicationFactor(String topic) {
-        if (!isOffsets(topic)) {
-            return config.get(BrokerProperties.DEFAULT_REPLICATION_FACTOR);
-        }
-        int factor = config.get(GroupProperties.OFFSETS_REPLICATION_FACTOR);
-        boolean set = config.explicit(GroupProperties.OFFSETS_REPLICATION_FACTOR) != null;
-        return set ? factor : Math.min(factor, expectedBrokers());
+        return internal(topic)
+                .map(own -> own.strictReplication()
+                        ? own.replicationFactor()
+                        : Math.min(own.replicationFactor(), expectedBrokers()))
+                .orElse(config.get(BrokerProperties.DEFAULT_REPLICATION_FACTOR));
     }
 
     /**
@@ -44,16 +46,14 @@ final class TopicDefaults {
 
     /** Configuration of the topic's own. */
     Map<String, String> configs(String topic) {
-        return isOffsets(topic)
-                ? Map.of(
-                        "cleanup.policy",
-                        "compact",
-                        "segment.bytes",
-                        String.valueOf(config.get(GroupProperties.OFFSETS_SEGMENT_BYTES)))
-                : Map.of();
+        return internal(topic).map(InternalTopic::configs).orElse(Map.of());
     }
 
-    private static boolean isOffsets(String topic) {
-        return topic.equals(TopicNames.CONSUMER_OFFSETS);
+    List<InternalTopic> internalTopics() {
+        return internalTopics;
+    }
+
+    private Optional<InternalTopic> internal(String topic) {
+        return internalTopics.stream().filter(own -> own.name().equals(topic)).findFirst();
     }
 }

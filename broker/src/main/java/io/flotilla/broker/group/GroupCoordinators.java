@@ -1,5 +1,7 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.GroupProperties;
 import io.flotilla.broker.coordinator.BatchTooLargeException;
 import io.flotilla.broker.coordinator.LoadingException;
 import io.flotilla.broker.coordinator.MachineHost;
@@ -9,6 +11,7 @@ import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.LeaderTable;
 import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -63,6 +66,20 @@ public final class GroupCoordinators {
         this.leaders = leaders;
         this.liveness = liveness;
         this.createTopic = createTopic;
+    }
+
+    /** Describes {@link #TOPIC} as the broker's configuration asks for it. */
+    public static InternalTopic topic(BrokerConfig config) {
+        return new InternalTopic(
+                TOPIC,
+                config.get(GroupProperties.OFFSETS_PARTITIONS),
+                config.get(GroupProperties.OFFSETS_REPLICATION_FACTOR),
+                config.explicit(GroupProperties.OFFSETS_REPLICATION_FACTOR) != null,
+                Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "segment.bytes",
+                        String.valueOf(config.get(GroupProperties.OFFSETS_SEGMENT_BYTES))));
     }
 
     /** Begins to watch for deleted topics, whose offsets are forgotten. Called once. */

@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TestLiveness;
 import io.flotilla.wire.message.RegisterBrokerRequest;
@@ -31,7 +32,9 @@ public final class Controllers {
         Map<String, String> all = new TreeMap<>(properties);
         all.put("node.id", "0");
         all.putIfAbsent("controller.quorum.voters", "0@127.0.0.1:9092,1@b:1,2@c:1,3@d:1,4@e:1");
-        machine = new ClusterController(term, BrokerConfig.of(all), live, new SplittableRandom(42), List::of);
+        BrokerConfig config = BrokerConfig.of(all);
+        machine = new ClusterController(
+                term, config, List.of(GroupCoordinators.topic(config)), live, new SplittableRandom(42), List::of);
     }
 
     /** This many brokers, numbered from 0, registered and alive, with default properties. */

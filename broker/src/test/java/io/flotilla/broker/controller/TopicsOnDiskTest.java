@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.TestLiveness;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -32,7 +33,12 @@ class TopicsOnDiskTest {
     private ErrorCode register(Map<String, String> properties, int broker, LogId... logs) {
         BrokerConfig config = BrokerConfig.of(properties);
         var outcome = new BrokerRegistration(
-                        state, new TestLiveness(1, 5), config, new SplittableRandom(1), () -> List.of(logs))
+                        state,
+                        new TestLiveness(1, 5),
+                        config,
+                        new TopicDefaults(state, config, List.of(GroupCoordinators.topic(config))),
+                        new SplittableRandom(1),
+                        () -> List.of(logs))
                 .register(RegisterBrokerRequest.builder()
                         .brokerId(broker)
                         .incarnation(5)

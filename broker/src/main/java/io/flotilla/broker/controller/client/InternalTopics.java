@@ -17,14 +17,14 @@ public final class InternalTopics {
     }
 
     /**
-     * Makes {@link TopicNames#CONSUMER_OFFSETS} unless it is there. The metadata leader, who knows all brokers, says how many
+     * Makes an internal topic unless it is there. The metadata leader, who knows all brokers, says how many
      * replicas it has, and refuses until as many brokers are registered.
      *
      * @return never fails; NONE when the topic exists, though perhaps not in this broker's image yet
      * @throws IllegalArgumentException for a name that is no internal topic
      */
     public CompletableFuture<ErrorCode> ensure(String name) {
-        if (!name.equals(TopicNames.CONSUMER_OFFSETS)) {
+        if (!TopicNames.isInternal(name)) {
             throw new IllegalArgumentException(name + " is not an internal topic");
         }
         if (cache.image().topic(name) != null) {

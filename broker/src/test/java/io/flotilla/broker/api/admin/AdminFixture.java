@@ -11,6 +11,7 @@ import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestPartition;
+import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ControllerChannel;
@@ -71,8 +72,13 @@ public final class AdminFixture {
         config = BrokerConfig.of(all);
         host = new MachineHost<>(
                 "metadata",
-                (term, timers, maxBatchBytes) ->
-                        new ClusterController(term, config, liveness, new SplittableRandom(1), List::of),
+                (term, timers, maxBatchBytes) -> new ClusterController(
+                        term,
+                        config,
+                        List.of(GroupCoordinators.topic(config)),
+                        liveness,
+                        new SplittableRandom(1),
+                        List::of),
                 loop);
         log = new TestPartition(loop, both(metadata, host));
         leader = new MetadataLeader(host);
