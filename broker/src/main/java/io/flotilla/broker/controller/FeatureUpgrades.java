@@ -83,6 +83,11 @@ final class FeatureUpgrades {
                     raised.put(feature, (int) update.maxVersionLevel());
                 }
             }
+            if (raised.containsKey(Feature.TRANSACTIONS) && levels.with(raised).formatVersion() < 2) {
+                throw new Refusal(
+                        ErrorCode.INVALID_UPDATE_VERSION,
+                        "transaction.version needs flotilla.version=2. Raise that first, or both in one request.");
+            }
         } catch (Refusal refusal) {
             return Outcome.read(UpdateFeaturesResponse.builder()
                     .errorCode(refusal.code())

@@ -16,7 +16,13 @@ public enum Feature {
     FORMAT("flotilla.version", 1, 2),
 
     /** The Kafka release whose protocol the cluster speaks; 30 is 4.3-IV0. Consoles show it as the cluster's version. */
-    KAFKA_METADATA("metadata.version", 30, 30);
+    KAFKA_METADATA("metadata.version", 30, 30),
+
+    /**
+     * The newest transaction protocol that clients may use; from 2 on, every transaction has its own epoch (KIP-890). Transactions
+     * as a whole wait for {@link #FORMAT} 2, and so does this feature.
+     */
+    TRANSACTIONS("transaction.version", 0, 2);
 
     private final String title;
     private final int lowest;

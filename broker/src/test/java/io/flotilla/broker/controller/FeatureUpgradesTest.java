@@ -83,6 +83,16 @@ class FeatureUpgradesTest {
     }
 
     @Test
+    void theTransactionVersionWaitsForTheFormatVersion() {
+        start(HOLDING, HOLDING, HOLDING);
+        Update transactions = update("transaction.version", 2, 1);
+        assertThat(refusal(transactions)).contains("needs flotilla.version=2");
+
+        assertThat(ask(false, transactions, RAISE).errorCode()).isZero();
+        assertThat(levels().areHighest()).isTrue();
+    }
+
+    @Test
     void anUpdateToThePresentLevelsWritesNothingThatAnOldBrokerCannotRead() {
         start(NEW, OLD, NEW);
         int records = controller.log.size();

@@ -1,5 +1,7 @@
 package io.flotilla.wire.frame;
 
+import io.flotilla.wire.message.AddOffsetsToTxnRequest;
+import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
@@ -23,7 +25,9 @@ import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
+import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
+import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.ForceReplicaRequest;
@@ -37,6 +41,7 @@ import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
+import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.MetadataBegunRequest;
 import io.flotilla.wire.message.MetadataRequest;
@@ -55,8 +60,10 @@ import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
+import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
@@ -85,6 +92,11 @@ public enum ApiKey {
     DELETE_RECORDS(DeleteRecordsRequest.API),
     INIT_PRODUCER_ID(InitProducerIdRequest.API),
     OFFSET_FOR_LEADER_EPOCH(OffsetForLeaderEpochRequest.API),
+    ADD_PARTITIONS_TO_TXN(AddPartitionsToTxnRequest.API),
+    ADD_OFFSETS_TO_TXN(AddOffsetsToTxnRequest.API),
+    END_TXN(EndTxnRequest.API),
+    WRITE_TXN_MARKERS(WriteTxnMarkersRequest.API),
+    TXN_OFFSET_COMMIT(TxnOffsetCommitRequest.API),
     DESCRIBE_ACLS(DescribeAclsRequest.API),
     DESCRIBE_CONFIGS(DescribeConfigsRequest.API),
     ALTER_CONFIGS(AlterConfigsRequest.API),
@@ -102,6 +114,8 @@ public enum ApiKey {
     DESCRIBE_CLUSTER(DescribeClusterRequest.API),
     DESCRIBE_PRODUCERS(DescribeProducersRequest.API),
     UNREGISTER_BROKER(UnregisterBrokerRequest.API),
+    DESCRIBE_TRANSACTIONS(DescribeTransactionsRequest.API),
+    LIST_TRANSACTIONS(ListTransactionsRequest.API),
     CONSUMER_GROUP_HEARTBEAT(ConsumerGroupHeartbeatRequest.API),
     LIST_CONFIG_RESOURCES(ListConfigResourcesRequest.API),
     DESCRIBE_TOPIC_PARTITIONS(DescribeTopicPartitionsRequest.API),

@@ -52,7 +52,7 @@ class ApiKeyTest {
 
         assertThat(keys).isSortedAccordingTo(Comparator.comparing(ApiKey::number));
         assertThat(keys).allSatisfy(key -> assertThat(ApiKey.of(key.number())).contains(key));
-        for (int number : new int[] {-1, 4, 24, 1000, Short.MAX_VALUE, 65536 + ApiKey.FETCH.number()}) {
+        for (int number : new int[] {-1, 4, 5, 1000, Short.MAX_VALUE, 65536 + ApiKey.FETCH.number()}) {
             assertThat(ApiKey.of(number)).isEmpty();
         }
     }

@@ -51,7 +51,8 @@ final class KafkaMessages {
         for (String name : List.of(
                 "org.apache.kafka.common.message." + definition.name() + "Data",
                 "org.apache.kafka.common.message." + definition.name(),
-                "org.apache.kafka.coordinator.group.generated." + definition.name())) {
+                "org.apache.kafka.coordinator.group.generated." + definition.name(),
+                "org.apache.kafka.coordinator.transaction.generated." + definition.name())) {
             try {
                 return Class.forName(name);
             } catch (ClassNotFoundException e) {

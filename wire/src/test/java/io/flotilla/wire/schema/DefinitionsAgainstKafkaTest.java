@@ -147,8 +147,8 @@ class DefinitionsAgainstKafkaTest {
         private List<String> lines(JsonNode fields, Versions context, String indent) {
             List<String> lines = new ArrayList<>();
             for (JsonNode field : fields) {
-                Versions versions =
-                        Versions.parse(field.get("versions").textValue()).intersect(context);
+                JsonNode declared = field.get(field.has("versions") ? "versions" : "taggedVersions");
+                Versions versions = Versions.parse(declared.textValue()).intersect(context);
                 if (versions.isEmpty()) {
                     continue;
                 }
