@@ -85,13 +85,11 @@ public final class LogCompaction {
 
     /** When a compaction is due only to remove tombstones, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
     public long tombstonesDueMs(long nowMs, long deleteRetentionMs) {
-        return cleanSegments() == 0
-                ? Long.MAX_VALUE
-                : tombstones.dueMs(nowMs, deleteRetentionMs, lastCommittedOffset());
+        return cleanSegments() == 0 ? Long.MAX_VALUE : tombstones.dueMs(nowMs, deleteRetentionMs, lastStableRecord());
     }
 
-    private long lastCommittedOffset() {
-        return log.offsetAfter(log.committedIndex()) - 1;
+    private long lastStableRecord() {
+        return log.lastStableOffset() - 1;
     }
 
     /** How many closed segments, from the first on, hold only records that a compaction has looked at. */
@@ -105,7 +103,7 @@ public final class LogCompaction {
         return clean;
     }
 
-    /** How many segments, from the first on, may be compacted: closed, committed, durable, and old enough. */
+    /** How many segments, from the first on, may be compacted: closed, committed, stable, durable, and old enough. */
     private int compactable(long nowMs, long minLagMs) {
         LogState state = log.state();
         long settled = Math.min(state.committedIndex(), log.disk().syncedIndex());
@@ -113,6 +111,7 @@ public final class LogCompaction {
         int end = 0;
         while (end + 1 < state.segments().size()
                 && lastIndexOf(end) <= settled
+                && state.endOffsetOf(end) <= state.transactions().firstUnstableOffset()
                 && (end < clean || isOldEnough(state.segments().get(end), nowMs, minLagMs))) {
             end++;
         }
@@ -135,7 +134,7 @@ public final class LogCompaction {
             return null;
         }
         int end = listed(compactable(nowMs, settings.minLagMs()));
-        return end <= cleanSegments() ? null : plan(end, settings, tombstonesBelow(everywhereIndex), nowMs);
+        return end <= cleanSegments() ? null : plan(end, settings, offsetEverywhere(everywhereIndex), nowMs);
     }
 
     /**
@@ -145,20 +144,20 @@ public final class LogCompaction {
      * @return null if another replica still needs them; they are due again later
      */
     public CompactionPlan planTombstoneRemoval(CompactionSettings settings, long everywhereIndex, long nowMs) {
-        long below = tombstonesBelow(everywhereIndex);
-        if (!tombstones.attempt(nowMs, below) || log.isClosed() || swapping != null) {
+        long below = offsetEverywhere(everywhereIndex);
+        if (!tombstones.attempt(nowMs, store.rules().tombstonesBelow(below)) || log.isClosed() || swapping != null) {
             return null;
         }
         int end = listed(Math.min(cleanSegments(), compactable(nowMs, settings.minLagMs())));
         return end == 0 ? null : plan(end, settings, below, nowMs);
     }
 
-    private long tombstonesBelow(long everywhereIndex) {
+    private long offsetEverywhere(long everywhereIndex) {
         long known = Math.max(log.firstIndex() - 1, Math.min(everywhereIndex, log.committedIndex()));
-        return store.rules().tombstonesBelow(log.offsetAfter(known));
+        return log.offsetAfter(known);
     }
 
-    private CompactionPlan plan(int end, CompactionSettings settings, long tombstonesBelow, long nowMs) {
+    private CompactionPlan plan(int end, CompactionSettings settings, long offsetEverywhere, long nowMs) {
         LogState state = log.state();
         // The tail would go on serving what compaction removes, and its file positions would be wrong after a swap.
         log.tail().trim(lastIndexOf(end - 1), state.committedIndex(), 0);
@@ -174,9 +173,11 @@ public final class LogCompaction {
                 sources,
                 state.compaction().cleanedTo(),
                 state.termStarts().from(state.firstIndex()),
-                state.producers().batchOffsets(),
-                tombstonesBelow,
-                lastCommittedOffset(),
+                state.producers().batchOffsets(state.committedIndex()),
+                store.rules().tombstonesBelow(offsetEverywhere),
+                state.transactions().aborted(0, state.endOffsetOf(end - 1)),
+                store.rules().markersBelow(offsetEverywhere),
+                lastStableRecord(),
                 nowMs,
                 settings.deleteRetentionMs(),
                 log.config().segmentBytes(),

@@ -1,5 +1,7 @@
 package io.flotilla.log;
 
+import io.flotilla.log.snapshot.Snapshot;
+
 /**
  * What a log's safety hangs on that no file system could break for a test. Not a setting: {@link #LOG} is what runs. They are
  * methods of an object so that tests can break them and prove that the checkers notice; nothing outside this package can.
@@ -18,5 +20,15 @@ public class LogRules {
     /** Tombstones from here on stay: a replica that lacks one, or copies what it deletes, would keep that. */
     long tombstonesBelow(long offsetEverywhere) {
         return offsetEverywhere;
+    }
+
+    /** Markers from here on stay: a replica that lacks one, or copies the records that it decides, would give those another outcome. */
+    long markersBelow(long offsetEverywhere) {
+        return offsetEverywhere;
+    }
+
+    /** A snapshot file holds all of the state, because recovery does not replay the entries before it. */
+    byte[] encode(Snapshot snapshot) {
+        return snapshot.encode();
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.Configuration;
@@ -120,6 +121,20 @@ public abstract class LogView {
     /** The idempotent producers; {@link #append} keeps it up to date. */
     public ProducerState producers() {
         return state.producers();
+    }
+
+    /**
+     * The offset below which every transaction is decided, by this replica's own commit point. It never exceeds the high watermark, and
+     * a transaction whose first records were deleted holds it at the log start.
+     */
+    public long lastStableOffset() {
+        long unstable = Math.max(state.transactions().firstUnstableOffset(), state.logStartOffset());
+        return Math.min(unstable, offsetAfter(state.committedIndex()));
+    }
+
+    /** The aborted transactions that may have records from one offset up to another, by first offset. */
+    public List<AbortedTransaction> abortedTransactions(long fromOffset, long toOffset) {
+        return state.transactions().aborted(fromOffset, toOffset);
     }
 
     /** The segments, oldest first; the last is the active one. */

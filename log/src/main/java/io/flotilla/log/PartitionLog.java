@@ -55,7 +55,7 @@ public final class PartitionLog extends LogView {
         this.config = config;
         this.tail = new Tail(store.cachedBytes());
         this.removals = new DelayedRemovals(store.blocking(), config.fileDeleteDelayMs());
-        this.snapshots = new PendingSnapshots(removals, state.listedIndex());
+        this.snapshots = new PendingSnapshots(removals, state.listedIndex(), store.rules());
         this.commitMark.set(state().committedIndex());
     }
 

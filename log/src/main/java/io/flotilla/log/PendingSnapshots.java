@@ -21,13 +21,15 @@ final class PendingSnapshots {
 
     private final Deque<Pending> queue = new ArrayDeque<>();
     private final Executor remover;
+    private final LogRules rules;
     private long listedIndex;
 
     /**
      * @param remover frees the space of segments, in the background
      * @param listedIndex index of the last entry of the segments that are closed in the newest snapshot that is written
      */
-    PendingSnapshots(Executor remover, long listedIndex) {
+    PendingSnapshots(Executor remover, long listedIndex, LogRules rules) {
+        this.rules = rules;
         this.remover = remover;
         this.listedIndex = listedIndex;
     }
@@ -39,10 +41,7 @@ final class PendingSnapshots {
 
     private void add(LogState state, List<Long> dropped) {
         queue.add(new Pending(
-                state.lastIndex(),
-                state.active().baseIndex() - 1,
-                state.snapshot().encode(),
-                dropped));
+                state.lastIndex(), state.active().baseIndex() - 1, rules.encode(state.snapshot()), dropped));
     }
 
     /** Has the last one written whose index is committed; it stands for those before it. */
@@ -89,7 +88,7 @@ final class PendingSnapshots {
         List<Long> dropped = new ArrayList<>();
         queue.forEach(pending -> dropped.addAll(pending.dropped()));
         queue.clear();
-        writer.steps().snapshot(state.lastIndex(), state.snapshot().encode(), dropped, remover);
+        writer.steps().snapshot(state.lastIndex(), rules.encode(state.snapshot()), dropped, remover);
     }
 
     /** Forgets all: the log was replaced by a snapshot at this index. */

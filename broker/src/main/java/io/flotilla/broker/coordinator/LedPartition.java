@@ -50,6 +50,11 @@ public interface LedPartition {
      */
     CompletableFuture<Boolean> confirm();
 
+    /** The checks that transactional batches and markers must pass before {@link #append}. */
+    default PartitionTransactions transactions() {
+        throw new UnsupportedOperationException(id() + " has no transactions");
+    }
+
     /** Has another replica lead, if this one does: it cannot serve all that it should. */
     void giveUpLeading();
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.raft.core.ProposeResult;
@@ -34,6 +35,7 @@ final class Appender {
     private final Shard shard;
     private final PartitionLog log;
     private final Backlog backlog;
+    private final TransactionChecks transactions;
     private final ServingRules rules;
 
     /** Those who wait for an entry to be committed, by its last index. */
@@ -44,11 +46,18 @@ final class Appender {
     /** Made when the first one comes. */
     private Strangers strangers;
 
-    Appender(Replica replica, Shard shard, PartitionLog log, Backlog backlog, ServingRules rules) {
+    Appender(
+            Replica replica,
+            Shard shard,
+            PartitionLog log,
+            Backlog backlog,
+            TransactionChecks transactions,
+            ServingRules rules) {
         this.replica = replica;
         this.shard = shard;
         this.log = log;
         this.backlog = backlog;
+        this.transactions = transactions;
         this.rules = rules;
     }
 
@@ -60,12 +69,12 @@ final class Appender {
     /**
      * Appends a batch unless there is something against it. Ownership passes.
      *
-     * @param needsRoom whether it is refused where the disk is short of space
+     * @param guard of a client's batch. Null for the broker's own, which needs no free space and, if transactional, is checked already
      */
     void produce(
             ByteBuf batch,
             TopicConfig config,
-            boolean needsRoom,
+            VerificationGuard guard,
             Acks acks,
             long deadlineNanos,
             Consumer<ProduceResult> done) {
@@ -77,9 +86,10 @@ final class Appender {
         }
         int offsets = (int) view.offsetCount();
         boolean patient = acks != Acks.ALL;
+        boolean needsRoom = guard != null;
         if (view.hasProducerId()
-                && rules.checksSequences()
-                && !isNextInSequence(offsets, patient, config, deadlineNanos, done)) {
+                && (guard != null || !view.isTransactional())
+                && !isNextInSequence(offsets, patient, guard, config, deadlineNanos, done)) {
             batch.release();
             return;
         }
@@ -109,10 +119,22 @@ final class Appender {
 
     /** Checks the viewed batch of an idempotent producer; answers unless it is to be appended. */
     private boolean isNextInSequence(
-            int offsets, boolean patient, TopicConfig config, long deadlineNanos, Consumer<ProduceResult> done) {
+            int offsets,
+            boolean patient,
+            VerificationGuard guard,
+            TopicConfig config,
+            long deadlineNanos,
+            Consumer<ProduceResult> done) {
         ProducerState.Check check = log.producers()
                 .check(view.producerId(), view.producerEpoch(), view.baseSequence(), view.lastSequence());
-        if (check instanceof ProducerState.Check.Ok) {
+        boolean repeated =
+                check instanceof ProducerState.Check.Duplicate || check instanceof ProducerState.Check.OldDuplicate;
+        ProduceResult refusal = repeated ? null : checkTransaction(check, guard);
+        if (refusal != null) {
+            done.accept(refusal);
+            return false;
+        }
+        if (check instanceof ProducerState.Check.Ok || !rules.checksSequences()) {
             if (strangers != null) {
                 strangers.began(view.producerId());
             }
@@ -147,6 +169,34 @@ final class Appender {
                     "epoch " + view.producerEpoch() + " of producer " + view.producerId() + " is no longer valid"));
         }
         return false;
+    }
+
+    /** Returns why the viewed batch does not fit its producer's transaction, or null. */
+    private ProduceResult checkTransaction(ProducerState.Check sequence, VerificationGuard guard) {
+        long producerId = view.producerId();
+        if (sequence instanceof ProducerState.Check.StaleEpoch) {
+            return null;
+        }
+        if (!view.isTransactional()) {
+            return log.producers().transactions().isOpen(producerId)
+                    ? ProduceResult.failed(
+                            ErrorCode.INVALID_TXN_STATE,
+                            "producer " + producerId + " has an open transaction, so its batches must be transactional")
+                    : null;
+        }
+        ErrorCode error = transactions.checkNextBatch(producerId, view.producerEpoch(), guard);
+        if (error == ErrorCode.INVALID_TXN_STATE) {
+            return ProduceResult.failed(
+                    error, "the batch is not part of an open transaction of producer " + producerId);
+        }
+        if (error != ErrorCode.NONE) {
+            return ProduceResult.failed(error, null);
+        }
+        return guard.v2() && guard.needsVerification() && sequence instanceof ProducerState.Check.NotTheFirst
+                ? ProduceResult.failed(
+                        ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                        "sequence " + view.baseSequence() + " of producer " + producerId + ", expected 0")
+                : null;
     }
 
     /** Appends the entry by which all replicas agree that the log starts at an offset, which must be committed. */

@@ -25,7 +25,12 @@ final class Backlog {
     private static final int MAX_BATCHES_PER_TURN = 16;
 
     private record Entry(
-            ByteBuf batch, long offsets, long sinceNanos, LongConsumer append, Consumer<ProduceResult> done) {}
+            ByteBuf batch,
+            long producerId,
+            long offsets,
+            long sinceNanos,
+            LongConsumer append,
+            Consumer<ProduceResult> done) {}
 
     private final Replica replica;
     private final Shard shard;
@@ -52,6 +57,11 @@ final class Backlog {
         return !entries.isEmpty() || isFull();
     }
 
+    /** Whether a batch or marker of this producer waits here. */
+    boolean holds(long producerId) {
+        return !entries.isEmpty() && entries.stream().anyMatch(entry -> entry.producerId() == producerId);
+    }
+
     /** How many offsets the waiting batches will take. */
     long offsets() {
         return offsets;
@@ -64,8 +74,9 @@ final class Backlog {
      * @param done gets the error if its turn never comes
      */
     void add(ByteBuf batch, LongConsumer append, Consumer<ProduceResult> done) {
-        long count = new RecordBatch().wrap(batch, batch.readerIndex()).offsetCount();
-        entries.add(new Entry(batch, count, shard.clock().nanoTime(), append, done));
+        RecordBatch header = new RecordBatch().wrap(batch, batch.readerIndex());
+        long count = header.offsetCount();
+        entries.add(new Entry(batch, header.producerId(), count, shard.clock().nanoTime(), append, done));
         offsets += count;
         shard.hasWaiters(replica);
     }

@@ -2,7 +2,9 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.NotLeaderException;
+import io.flotilla.broker.coordinator.PartitionTransactions;
 import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.membership.Goal;
 import io.flotilla.broker.membership.Membership;
@@ -15,6 +17,7 @@ import io.flotilla.log.model.LogFailedException;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.producer.Transactions;
 import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
@@ -24,11 +27,14 @@ import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.InvalidBatchException;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +52,7 @@ public final class Replica extends ReplicaView {
     private final PartitionLog log;
     private final List<ReplicaListener> listeners = new ArrayList<>();
     private final Backlog backlog;
+    private final TransactionChecks transactions;
     private final Appender appender;
     private final RecordDeletion deletion;
     private final ServingRules rules;
@@ -54,6 +61,9 @@ public final class Replica extends ReplicaView {
 
     /** Those who wait for a record to read, by the high watermark that makes it readable. */
     private final Waiters reads = new Waiters();
+
+    /** The same for {@code read_committed}, by the last stable offset. */
+    private final Waiters stableReads = new Waiters();
 
     private final ReplicaRepair repair;
     private final Reconciler reconciler;
@@ -79,7 +89,8 @@ public final class Replica extends ReplicaView {
         this.shard = shard;
         this.log = log;
         this.backlog = new Backlog(this, shard, log);
-        this.appender = new Appender(this, shard, log, backlog, rules);
+        this.transactions = new TransactionChecks(this, log, backlog, rules);
+        this.appender = new Appender(this, shard, log, backlog, transactions, rules);
         this.deletion = new RecordDeletion(this, log, appender, shard.clock());
         this.rules = rules;
         this.minInSync = new MinInSync(this, shard);
@@ -155,19 +166,69 @@ public final class Replica extends ReplicaView {
 
     /** Appends a batch as the shorter form does, and reports when the replicas that {@code acks} names hold it. */
     public void produce(ByteBuf batch, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
-        if (mustWait()) {
-            backlog.add(batch, waitedNanos -> produceNow(batch, acks, deadlineNanos + waitedNanos, done), done);
+        produce(batch, VerificationGuard.NONE, acks, deadlineNanos, done);
+    }
+
+    /**
+     * Appends a batch that may be transactional. If it would open a transaction, the guard must be from {@link #transactions} and the
+     * coordinator must have verified the partition since; a batch whose transaction has ended gets INVALID_TXN_STATE.
+     */
+    public void produce(
+            ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        if (mustWait(batch)) {
+            enqueue(batch, waitedNanos -> produceNow(batch, guard, acks, deadlineNanos + waitedNanos, done), done);
         } else {
-            produceNow(batch, acks, deadlineNanos, done);
+            produceNow(batch, guard, acks, deadlineNanos, done);
         }
     }
 
-    private boolean mustWait() {
-        return role == Role.LEADER && backlog.mustWait();
+    /**
+     * Appends a transaction marker unless {@link PartitionTransactions#checkMarker} refuses it, and reports when it is committed. A
+     * shortage of disk space does not stop it.
+     */
+    public void appendMarker(
+            TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
+        ByteBuf batch = marker.toBatch(ReplicaStorage.HEAP, shard.clock().millis());
+        LongConsumer append = waitedNanos -> {
+            ErrorCode error =
+                    role == Role.LEADER ? transactions.checkNextMarker(marker, transactionVersion) : unavailable();
+            if (error == ErrorCode.NONE) {
+                appendOrRefuse(batch, null, Acks.MAJORITY, deadlineNanos + waitedNanos, done);
+            } else {
+                batch.release();
+                done.accept(ProduceResult.failed(error, null));
+            }
+        };
+        if (mustWait(batch)) {
+            enqueue(batch, append, done);
+        } else {
+            append.accept(0);
+        }
+    }
+
+    @Override
+    public PartitionTransactions transactions() {
+        return transactions;
+    }
+
+    /** A deferred proposal would be neither in the log nor in the backlog, so the checks of transactions would miss it. */
+    private boolean mustWait(ByteBuf batch) {
+        return role == Role.LEADER
+                && (backlog.mustWait()
+                        || (group.defersProposals()
+                                && new RecordBatch()
+                                        .wrap(batch, batch.readerIndex())
+                                        .isTransactional()));
+    }
+
+    private void enqueue(ByteBuf batch, LongConsumer append, Consumer<ProduceResult> done) {
+        backlog.add(batch, append, done);
+        backlog.resume();
     }
 
     /** Recompresses only now, so that a waiting batch takes no more memory than its request. */
-    private void produceNow(ByteBuf received, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+    private void produceNow(
+            ByteBuf received, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
         ByteBuf batch;
         try {
             batch = Recompressor.toTopicCodec(received, this);
@@ -180,18 +241,22 @@ public final class Replica extends ReplicaView {
             return;
         }
         appendOrRefuse(
-                batch, true, acks, deadlineNanos, acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
+                batch,
+                guard,
+                acks,
+                deadlineNanos,
+                acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
     }
 
     MinInSync minInSync() {
         return minInSync;
     }
 
-    /** @param needsRoom whether it is refused where the disk is short of space */
+    /** @param guard of a client's batch; null for the broker's own */
     private void appendOrRefuse(
-            ByteBuf batch, boolean needsRoom, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+            ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
         if (role == Role.LEADER) {
-            appender.produce(batch, config, needsRoom, acks, deadlineNanos, done);
+            appender.produce(batch, config, guard, acks, deadlineNanos, done);
         } else {
             batch.release();
             done.accept(ProduceResult.failed(unavailable(), null));
@@ -210,10 +275,10 @@ public final class Replica extends ReplicaView {
                 appended.completeExceptionally(new NotLeaderException(name + ": " + result.error()));
             }
         };
-        if (mustWait()) {
-            backlog.add(batch, waitedNanos -> appendOrRefuse(batch, false, Acks.MAJORITY, NO_DEADLINE, done), done);
+        if (mustWait(batch)) {
+            enqueue(batch, waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, NO_DEADLINE, done), done);
         } else {
-            appendOrRefuse(batch, false, Acks.MAJORITY, NO_DEADLINE, done);
+            appendOrRefuse(batch, null, Acks.MAJORITY, NO_DEADLINE, done);
         }
         return appended;
     }
@@ -256,18 +321,32 @@ public final class Replica extends ReplicaView {
         return log.fetchToSend(offset, readable(), maxBytes, atLeastOne);
     }
 
+    /** Reads like {@link #read}, up to the last stable offset. */
+    public CompletableFuture<ReadResult> readStable(long offset, int maxBytes, boolean atLeastOne) {
+        return log.fetchToSend(offset, lastStableOffset, maxBytes, atLeastOne);
+    }
+
     private long readable() {
         return rules.readable(highWatermark, log.logEndOffset());
     }
 
     /** Waits until a record at {@code offset} is committed, or will not be known to be here. */
     public void awaitRecord(long offset, long deadlineNanos, Waiters.Wait wait) {
+        await(reads, highWatermark, offset, deadlineNanos, wait);
+    }
+
+    /** Waits like {@link #awaitRecord}, until the last stable offset is above {@code offset}. */
+    public void awaitStableRecord(long offset, long deadlineNanos, Waiters.Wait wait) {
+        await(stableReads, lastStableOffset, offset, deadlineNanos, wait);
+    }
+
+    private void await(Waiters waiters, long position, long offset, long deadlineNanos, Waiters.Wait wait) {
         if (!isServing()) {
             wait.failed(unavailable());
-        } else if (offset < highWatermark) {
+        } else if (offset < position) {
             wait.reached();
         } else {
-            reads.await(offset + 1, deadlineNanos, wait);
+            waiters.await(offset + 1, deadlineNanos, wait);
             shard.hasWaiters(this);
         }
     }
@@ -329,7 +408,12 @@ public final class Replica extends ReplicaView {
         boolean backlogged = backlog.expire();
         appender.commits().expire(nowNanos);
         reads.expire(nowNanos);
-        return minInSync.expire(nowNanos) || backlogged || !appender.commits().isEmpty() || !reads.isEmpty();
+        stableReads.expire(nowNanos);
+        return minInSync.expire(nowNanos)
+                || backlogged
+                || !appender.commits().isEmpty()
+                || !reads.isEmpty()
+                || !stableReads.isEmpty();
     }
 
     /** Stops taking part because of a broken invariant or a failed disk. */
@@ -422,6 +506,7 @@ public final class Replica extends ReplicaView {
         appender.commits().failAll(error);
         minInSync.failAll(error);
         reads.failAll(error);
+        stableReads.failAll(error);
     }
 
     private void lead(boolean now) {
@@ -441,7 +526,13 @@ public final class Replica extends ReplicaView {
 
     private void publishPositions() {
         highWatermark = log.offsetAfter(log.committedIndex());
+        lastStableOffset = rules.lastStableOffset(log.lastStableOffset(), highWatermark);
         logStartOffset = log.logStartOffset();
+        Transactions undecided = log.producers().transactions();
+        if (undecided.openCount() != openTransactions || undecided.oldestStartMs() != oldestTransactionMs) {
+            openTransactions = undecided.openCount();
+            oldestTransactionMs = undecided.oldestStartMs();
+        }
     }
 
     /** Hears of the group. */
@@ -461,6 +552,7 @@ public final class Replica extends ReplicaView {
             } else if (anotherTerm) {
                 // Who waits to read may have waited for just this leader epoch, or knows an old one only.
                 reads.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+                stableReads.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             }
             shard.announcer().known(id, leader, newTerm);
             replaceIfOutdated();
@@ -482,6 +574,7 @@ public final class Replica extends ReplicaView {
                 lead(true);
             }
             reads.advance(highWatermark);
+            stableReads.advance(lastStableOffset);
             for (ReplicaListener listener : listeners) {
                 listener.committed(Replica.this, highWatermark);
             }

@@ -27,6 +27,12 @@ public abstract class ReplicaView implements LedPartition {
     volatile boolean leading;
     volatile int lastLedTerm = -1;
     volatile long highWatermark;
+
+    /** Written after the high watermark, so a thread that reads it first never finds it above that. */
+    volatile long lastStableOffset;
+
+    volatile int openTransactions;
+    volatile long oldestTransactionMs = Long.MAX_VALUE;
     volatile long logStartOffset;
     /** Why the replica has stopped, or null. */
     volatile String failure;
@@ -108,6 +114,21 @@ public abstract class ReplicaView implements LedPartition {
     @Override
     public final long highWatermark() {
         return highWatermark;
+    }
+
+    /** First offset that {@code read_committed} must not read here. At most what a later call of {@link #highWatermark} returns. */
+    public final long lastStableOffset() {
+        return lastStableOffset;
+    }
+
+    /** How many transactions had no marker at the last commit. */
+    public final int openTransactions() {
+        return openTransactions;
+    }
+
+    /** When the transaction that holds the last stable offset began, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
+    public final long oldestTransactionMs() {
+        return oldestTransactionMs;
     }
 
     /** First offset that can be read. */

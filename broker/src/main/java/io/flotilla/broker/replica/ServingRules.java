@@ -34,4 +34,14 @@ public class ServingRules {
     boolean checksSequences() {
         return true;
     }
+
+    /** A batch opens a transaction only if no marker has ended that transaction since the coordinator was asked (KAFKA-14884). */
+    boolean checksLateBatches() {
+        return true;
+    }
+
+    /** Where {@code read_committed} ends: at the first record of an undecided transaction. */
+    long lastStableOffset(long stable, long highWatermark) {
+        return stable;
+    }
 }

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -17,7 +18,10 @@ import java.util.function.Predicate;
  * after that. A tombstone that is the newest stays for a time: its batch is given the end of that time when this log's
  * compaction meets it first (KIP-534), and then until every replica has it and nothing that it deletes, for one that lacks it would keep that.
  * Records without a key cannot be the newest of anything and go, as in Kafka. A batch that cannot be opened stays: it is
- * too large, or from a version that stored compressed batches unchecked. Not thread-safe.
+ * too large, or from a version that stored compressed batches unchecked.
+ *
+ * <p>Batches of aborted transactions go, and those of committed ones lose their transactional bit. A marker therefore decides nothing
+ * once every replica has compacted past it, and then goes like a tombstone. Not thread-safe.
  */
 final class BatchCleaner {
 
@@ -25,11 +29,13 @@ final class BatchCleaner {
 
     private final CompactionPlan plan;
     private final KeyOffsets keys;
+    private final AbortedBatches aborted;
     private final long[] remembered;
     /** The map tells nothing of records from here on. */
     private final long mapEnd;
 
     private final RecordCursor cursor = new RecordCursor();
+    private final RecordBatch written = new RecordBatch();
     private final BitSet kept = new BitSet();
     /** Offset of the first tombstone that stays in the batch at hand, or {@link #NO_TOMBSTONE}. */
     private long firstTombstone;
@@ -37,9 +43,10 @@ final class BatchCleaner {
     private KeptTombstone nextTombstone = KeptTombstone.NONE;
     private int unreadableBatches;
 
-    BatchCleaner(CompactionPlan plan, KeyOffsets keys, long mapEnd) {
+    BatchCleaner(CompactionPlan plan, KeyOffsets keys, AbortedBatches aborted, long mapEnd) {
         this.plan = plan;
         this.keys = keys;
+        this.aborted = aborted;
         this.mapEnd = mapEnd;
         this.remembered = plan.producerBatches().clone();
         Arrays.sort(remembered);
@@ -47,11 +54,14 @@ final class BatchCleaner {
 
     /** Adds what stays of a batch to a file; whether anything is different from before. */
     boolean clean(RecordBatch batch, CompactedFile target) throws IOException {
-        if (batch.isControl() || batch.baseOffset() >= mapEnd) {
+        if (batch.isRaftEntry() || batch.baseOffset() >= mapEnd) {
             target.keep(batch);
             return false;
         }
-        if (EmptyBatch.is(batch)) {
+        if (batch.isControl()) {
+            return cleanMarker(batch, target);
+        }
+        if (EmptyBatch.is(batch) || aborted.contains(batch)) {
             return removeUnlessRemembered(batch, target);
         }
         ByteBuf body = null;
@@ -68,17 +78,15 @@ final class BatchCleaner {
                 return removeUnlessRemembered(batch, target);
             }
             if (kept.cardinality() == records && !setsHorizon) {
-                target.keep(batch);
-                return false;
+                return keepRecords(batch, target);
             }
             long horizon = setsHorizon ? plan.deleteHorizon() : RecordBatch.NO_TIMESTAMP;
             ByteBuf from = body;
-            target.put(out -> KeptRecords.write(batch, from, kept, horizon, out));
+            put(batch, target, out -> KeptRecords.write(batch, from, kept, horizon, out));
             return true;
         } catch (InvalidBatchException e) {
             unreadableBatches++;
-            target.keep(batch);
-            return false;
+            return keepRecords(batch, target);
         } finally {
             if (body != null) {
                 body.release();
@@ -86,7 +94,52 @@ final class BatchCleaner {
         }
     }
 
-    /** Of the tombstones kept so far, the one that expires first. */
+    /** Keeps all records of a batch; returns whether its header changed. */
+    private boolean keepRecords(RecordBatch batch, CompactedFile target) throws IOException {
+        put(batch, target, out -> out.writeBytes(batch.buffer(), batch.position(), batch.sizeInBytes()));
+        return losesTransactionalBit(batch);
+    }
+
+    private void put(RecordBatch batch, CompactedFile target, Consumer<ByteBuf> writer) throws IOException {
+        target.put(out -> {
+            int start = out.writerIndex();
+            writer.accept(out);
+            if (losesTransactionalBit(batch)) {
+                written.wrap(out, start).clearTransactional();
+            }
+        });
+    }
+
+    /** A batch that the map covers only in part waits for the next pass, which gives its tombstones their horizon. */
+    private boolean losesTransactionalBit(RecordBatch batch) {
+        return batch.isTransactional() && batch.lastOffset() < mapEnd;
+    }
+
+    /** The horizon gives a reader that has seen the transaction's records the time to reach the marker. */
+    private boolean cleanMarker(RecordBatch marker, CompactedFile target) throws IOException {
+        long offset = marker.baseOffset();
+        boolean metFirst = isMetFirst(marker);
+        long horizon = metFirst ? plan.deleteHorizon() : marker.deleteHorizon();
+        if (!isRemembered(marker)) {
+            if (!metFirst && plan.nowMs() >= horizon && offset < plan.markersBelow() && offset != plan.lastOffset()) {
+                target.remove(marker);
+                return true;
+            }
+            if (horizon < nextTombstone.horizonMs()) {
+                nextTombstone = new KeptTombstone(offset, horizon);
+            }
+        }
+        if (metFirst) {
+            kept.clear();
+            kept.set(0);
+            target.put(out -> KeptRecords.write(marker, null, kept, horizon, out));
+        } else {
+            target.keep(marker);
+        }
+        return metFirst;
+    }
+
+    /** Of the tombstones and markers kept so far, the one that expires first. */
     KeptTombstone nextTombstone() {
         return nextTombstone;
     }
@@ -162,9 +215,12 @@ final class BatchCleaner {
         return record.hasValue() || !expired || record.offset() >= plan.tombstonesBelow();
     }
 
+    private boolean isRemembered(RecordBatch batch) {
+        return batch.hasProducerId() && Arrays.binarySearch(remembered, batch.baseOffset()) >= 0;
+    }
+
     private boolean removeUnlessRemembered(RecordBatch batch, CompactedFile target) throws IOException {
-        boolean isRemembered = batch.hasProducerId() && Arrays.binarySearch(remembered, batch.baseOffset()) >= 0;
-        if (!isRemembered) {
+        if (!isRemembered(batch)) {
             target.remove(batch);
             return batch.hasProducerId() || !EmptyBatch.is(batch);
         }

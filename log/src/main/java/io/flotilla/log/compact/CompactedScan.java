@@ -6,6 +6,7 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Places;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.snapshot.SegmentState;
+import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RecordBatch;
 import java.io.IOException;
 
@@ -23,6 +24,7 @@ public final class CompactedScan {
     private boolean hasRecords;
     private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
     private long maxTimestampOffset;
+    private long lastRemovedAbort = -1;
 
     public CompactedScan(FileHandle file, Segment segment, LogState state) throws IOException {
         this(file, segment, state, file.size());
@@ -53,12 +55,21 @@ public final class CompactedScan {
             return misplaced;
         }
         places.pass(batch);
+        if (EmptyBatch.is(batch)) {
+            long abort = state.transactions().lastAbortBelow(batch.nextOffset());
+            lastRemovedAbort = abort >= batch.baseOffset() ? abort : lastRemovedAbort;
+        }
         hasRecords |= !batch.isRaftEntry() && batch.recordCount() > 0;
         if (batch.latestTimestamp() > maxTimestamp) {
             maxTimestamp = batch.latestTimestamp();
             maxTimestampOffset = batch.lastOffset();
         }
         return null;
+    }
+
+    /** Offset of the last abort marker that the snapshot lists and compaction has removed since, or -1. */
+    public long lastRemovedAbort() {
+        return lastRemovedAbort;
     }
 
     /** Whether it is. */

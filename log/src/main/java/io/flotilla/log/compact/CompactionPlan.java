@@ -1,5 +1,6 @@
 package io.flotilla.log.compact;
 
+import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.snapshot.SegmentState;
 import java.nio.file.Path;
@@ -10,13 +11,15 @@ import java.util.List;
  * segments are part of the log; nothing that is appended later changes it.
  *
  * @param directory the log's
- * @param segments closed and committed ones, from the log's first on, in order
+ * @param segments closed ones below the last stable offset, from the log's first on, in order
  * @param firstDirtyOffset the keys of all records below were looked at by earlier compactions
  * @param terms the terms of all entries in the segments
  * @param producerBatches base offsets of the batches by which the log tells repeated batches: their headers stay
  * @param tombstonesBelow a tombstone at or above this offset stays, for another replica may not have it yet, or still have what it
  *     deletes
- * @param lastOffset of the log's last committed record. It stays, as it would in Kafka's active segment: some clients fail on a log that ends with an empty batch
+ * @param aborted the aborted transactions that have records in the segments; all others there have committed
+ * @param markersBelow a transaction marker at or above this offset stays, for another replica may lack it or still have records that need it
+ * @param lastOffset of the log's last stable record. It stays, as it would in Kafka's active segment: some clients fail on a log that ends with an empty batch
  * @param nowMs the present time: tombstones whose time has come go
  * @param deleteRetentionMs how long after this compaction the tombstones that it meets first stay at least
  * @param segmentBytes neighbours are merged into segments no larger than this
@@ -31,6 +34,8 @@ public record CompactionPlan(
         List<TermStart> terms,
         long[] producerBatches,
         long tombstonesBelow,
+        List<AbortedTransaction> aborted,
+        long markersBelow,
         long lastOffset,
         long nowMs,
         long deleteRetentionMs,

@@ -49,6 +49,7 @@ public final class Compactor implements Closeable {
     private final CompactionPlan plan;
     private final List<List<CompactionPlan.Source>> groups = new ArrayList<>();
     private final KeyOffsets keys;
+    private final AbortedBatches aborted;
     private final RecordCursor cursor = new RecordCursor();
     private final List<CompactionPlan.Source> dirty;
     private int dirtySegment;
@@ -75,6 +76,7 @@ public final class Compactor implements Closeable {
     public Compactor(FileSystem files, CompactionPlan plan) {
         this.files = files;
         this.plan = plan;
+        this.aborted = new AbortedBatches(plan.aborted());
         this.mapEnd = plan.firstDirtyOffset();
         this.dirty = plan.segments().stream()
                 .filter(segment -> segment.endOffset() > plan.firstDirtyOffset())
@@ -106,7 +108,7 @@ public final class Compactor implements Closeable {
                     return GOING;
                 }
             } else {
-                cleaner = new BatchCleaner(plan, keys, mapEnd);
+                cleaner = new BatchCleaner(plan, keys, aborted, mapEnd);
                 makeGroups();
             }
         }
@@ -142,7 +144,8 @@ public final class Compactor implements Closeable {
     }
 
     private boolean addKeys(RecordBatch batch) {
-        if (!batch.isControl() && batch.nextOffset() > plan.firstDirtyOffset() && !EmptyBatch.is(batch)) {
+        boolean hasKeys = !batch.isControl() && !EmptyBatch.is(batch) && !aborted.contains(batch);
+        if (hasKeys && batch.nextOffset() > plan.firstDirtyOffset()) {
             mapFull = !addKeysOf(batch);
         }
         if (!mapFull) {

@@ -1,6 +1,7 @@
 package io.flotilla.log.producer;
 
 import io.flotilla.wire.record.RecordBatch;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,12 +26,69 @@ final class Producer {
     private ProducedBatch[] batches = new ProducedBatch[2];
     private int size;
 
+    /** Its markers, oldest first: the newest one known to be committed, and all after it. Null until it has one. */
+    private List<ProducedMarker> markers;
+
     Producer(long id) {
         this.id = id;
     }
 
     boolean isEmpty() {
-        return size == 0;
+        return size == 0 && lastMarker() == null;
+    }
+
+    boolean hasBatches() {
+        return size > 0;
+    }
+
+    /** Its newest marker, or null. */
+    ProducedMarker lastMarker() {
+        return markerUpTo(Long.MAX_VALUE);
+    }
+
+    /** Its newest marker up to an index, or null. */
+    ProducedMarker markerUpTo(long index) {
+        for (int i = markers == null ? -1 : markers.size() - 1; i >= 0; i--) {
+            if (markers.get(i).index() <= index) {
+                return markers.get(i);
+            }
+        }
+        return null;
+    }
+
+    private boolean endsWithMarker() {
+        ProducedMarker marker = lastMarker();
+        return marker != null && (size == 0 || marker.index() > last().index());
+    }
+
+    /** The epoch of its newest batch or marker. */
+    short epoch() {
+        return endsWithMarker() ? lastMarker().epoch() : last().epoch();
+    }
+
+    /** The index of its newest batch or marker. */
+    long lastIndex() {
+        return endsWithMarker() ? lastMarker().index() : last().index();
+    }
+
+    /** The timestamp of its newest batch or marker. */
+    long lastTimestamp() {
+        return endsWithMarker() ? lastMarker().timestamp() : last().timestamp();
+    }
+
+    /** The last sequence number of its current epoch, or {@link RecordBatch#NO_SEQUENCE}. */
+    int lastSequence() {
+        return size > 0 && last().epoch() == epoch() ? last().lastSequence() : RecordBatch.NO_SEQUENCE;
+    }
+
+    void add(ProducedMarker marker, long committedIndex) {
+        if (markers == null) {
+            markers = new ArrayList<>(2);
+        }
+        while (markers.size() > 1 && markers.get(1).index() <= committedIndex) {
+            markers.remove(0);
+        }
+        markers.add(marker);
     }
 
     ProducedBatch last() {
@@ -76,6 +134,9 @@ final class Producer {
     }
 
     void truncateFrom(long index) {
+        if (markers != null) {
+            markers.removeIf(marker -> marker.index() >= index);
+        }
         while (size > 0 && batches[size - 1].index() >= index) {
             batches[--size] = null;
         }

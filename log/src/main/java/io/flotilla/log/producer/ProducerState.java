@@ -1,6 +1,7 @@
 package io.flotilla.log.producer;
 
 import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.LongObjectHashMap;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import java.util.stream.LongStream;
 /**
  * The idempotent producers of one log (KIP-98): what each appended last, so that a repeated batch is told from a new one and
  * a gap is noticed. It follows the log: every batch appended counts, committed or not, and a truncation takes its batches
- * back exactly. Not thread-safe.
+ * back exactly. Transaction markers raise epochs and count as activity. Not thread-safe.
  */
 public final class ProducerState {
     /** Answer to {@link #check}. */
@@ -40,7 +41,8 @@ public final class ProducerState {
     /**
      * One producer, for DescribeProducers.
      *
-     * @param lastTimestamp largest timestamp of its last batch
+     * @param lastSequence -1 if a marker began its epoch and no batch has followed
+     * @param lastTimestamp largest timestamp of its last batch or marker
      */
     public record Description(long producerId, short epoch, int lastSequence, long lastTimestamp) {}
 
@@ -51,6 +53,10 @@ public final class ProducerState {
     private final LongObjectHashMap<Producer> producers = new LongObjectHashMap<>();
     private Producer oldest;
     private Producer newest;
+    private final Transactions transactions = new Transactions();
+
+    /** The highest offset of a marker whose producer has expired, or -1. */
+    private long expiredMarkerOffset = -1;
 
     /**
      * Whether a batch may be appended now. A producer that is not known here begins with sequence number 0: what it sent before
@@ -61,14 +67,16 @@ public final class ProducerState {
         if (producer == null) {
             return firstSequence == 0 ? OK : NOT_THE_FIRST;
         }
-        ProducedBatch last = producer.last();
-        if (epoch < last.epoch()) {
-            return new Check.StaleEpoch(last.epoch());
+        if (epoch < producer.epoch()) {
+            return new Check.StaleEpoch(producer.epoch());
         }
-        if (epoch > last.epoch()) {
+        if (!producer.hasBatches() && epoch == producer.epoch()) {
+            return firstSequence == 0 ? OK : NOT_THE_FIRST;
+        }
+        if (!producer.hasBatches() || epoch > producer.last().epoch()) {
             return firstSequence == 0 ? OK : new Check.OutOfOrder(0);
         }
-        int expected = RecordBatch.addToSequence(last.lastSequence(), 1);
+        int expected = RecordBatch.addToSequence(producer.last().lastSequence(), 1);
         if (firstSequence == expected) {
             return OK;
         }
@@ -79,10 +87,17 @@ public final class ProducerState {
         return producer.wroteLongAgo(firstSequence, lastSequence) ? OLD_DUPLICATE : new Check.OutOfOrder(expected);
     }
 
-    /** Notes a batch appended with this index for its last record, if an idempotent producer wrote it. */
+    /** Notes a batch or marker appended with this index for its last record, if it has a producer. */
     public void append(RecordBatch batch, long lastIndex, long committedIndex, long nowMs) {
-        if (!batch.hasProducerId() || batch.isControl()) {
+        if (!batch.hasProducerId()) {
             return;
+        }
+        if (batch.isControl()) {
+            appendMarker(batch, lastIndex, committedIndex, nowMs);
+            return;
+        }
+        if (batch.isTransactional()) {
+            transactions.appendBatch(batch.producerId(), batch.baseOffset(), nowMs);
         }
         Producer producer = seen(batch.producerId(), nowMs);
         ProducedBatch produced = new ProducedBatch(
@@ -94,6 +109,51 @@ public final class ProducerState {
                 batch.maxTimestamp(),
                 producer.before(batch.producerEpoch(), batch.baseSequence()));
         producer.add(produced, committedIndex);
+    }
+
+    private void appendMarker(RecordBatch batch, long index, long committedIndex, long nowMs) {
+        TransactionMarker marker = TransactionMarker.parse(batch);
+        ProducedMarker produced = new ProducedMarker(
+                index, batch.baseOffset(), marker.producerEpoch(), marker.coordinatorEpoch(), batch.maxTimestamp());
+        seen(marker.producerId(), nowMs).add(produced, committedIndex);
+        transactions.appendMarker(marker.producerId(), batch.baseOffset(), marker.commit());
+    }
+
+    /** The open and aborted transactions. {@link #append} adds to them; the log reports commits and truncations to them itself. */
+    public Transactions transactions() {
+        return transactions;
+    }
+
+    /** The transactions without a marker, oldest first. */
+    public List<OpenTransaction> openTransactions() {
+        return transactions.open().stream()
+                .map(open -> new OpenTransaction(
+                        open.producerId,
+                        (short) Math.max(0, epoch(open.producerId)),
+                        coordinatorEpoch(open.producerId),
+                        open.firstOffset,
+                        open.startedMs))
+                .toList();
+    }
+
+    /** A producer's current epoch, or -1 if it is unknown. */
+    public short epoch(long producerId) {
+        Producer producer = producers.get(producerId);
+        return producer == null ? RecordBatch.NO_PRODUCER_EPOCH : producer.epoch();
+    }
+
+    /** The coordinator epoch of a producer's last marker, or -1. */
+    public int coordinatorEpoch(long producerId) {
+        Producer producer = producers.get(producerId);
+        ProducedMarker marker = producer == null ? null : producer.lastMarker();
+        return marker == null ? -1 : marker.coordinatorEpoch();
+    }
+
+    /** False only if the producer has no marker from an offset on. The offset must have been the log's end since it was opened. */
+    public boolean mayHaveMarkerFrom(long producerId, long offset) {
+        Producer producer = producers.get(producerId);
+        ProducedMarker marker = producer == null ? null : producer.lastMarker();
+        return (marker == null ? expiredMarkerOffset : marker.offset()) >= offset;
     }
 
     /** A producer, new or known, that is now the one seen last. */
@@ -122,7 +182,10 @@ public final class ProducerState {
         }
     }
 
-    /** Forgets producers silent for longer than {@code expirationMs}, and those silent for longest beyond {@code most}. */
+    /**
+     * Forgets producers silent for longer than {@code expirationMs}, and those silent for longest beyond {@code most}. A producer with
+     * an open transaction stays.
+     */
     public void expire(long nowMs, long expirationMs, int most, long committedIndex) {
         if (oldest != null && oldest.lastSeenMs > nowMs) {
             // The clock was ahead, and was set back. One seen then must not keep all others here for as long.
@@ -130,18 +193,32 @@ public final class ProducerState {
                 producer.lastSeenMs = Math.min(producer.lastSeenMs, nowMs);
             }
         }
-        while (oldest != null
-                && oldest.last().index() <= committedIndex
-                && (nowMs - oldest.lastSeenMs > expirationMs || producers.size() > most)) {
-            remove(oldest);
+        Producer next = oldest;
+        while (next != null
+                && next.lastIndex() <= committedIndex
+                && (nowMs - next.lastSeenMs > expirationMs || producers.size() > most)) {
+            Producer producer = next;
+            next = producer.newer;
+            if (!transactions.isOpen(producer.id)) {
+                ProducedMarker marker = producer.lastMarker();
+                expiredMarkerOffset = Math.max(expiredMarkerOffset, marker == null ? -1 : marker.offset());
+                remove(producer);
+            }
         }
     }
 
-    /** Base offsets, in no order, of all batches remembered: with what they say of their producers, they tell repeated ones. */
-    public long[] batchOffsets() {
+    /**
+     * Base offsets, in no order, of all batches remembered: with what they say of their producers, they tell repeated ones. Includes
+     * each producer's last committed marker, which fences its older epochs.
+     */
+    public long[] batchOffsets(long committedIndex) {
         LongStream.Builder offsets = LongStream.builder();
         for (Producer producer = oldest; producer != null; producer = producer.newer) {
             producer.forEach(batch -> offsets.add(batch.baseOffset()));
+            ProducedMarker marker = producer.markerUpTo(committedIndex);
+            if (marker != null) {
+                offsets.add(marker.offset());
+            }
         }
         return offsets.build().toArray();
     }
@@ -155,8 +232,8 @@ public final class ProducerState {
     public List<Description> describe() {
         List<Description> result = new ArrayList<>(producers.size());
         for (Producer producer = oldest; producer != null; producer = producer.newer) {
-            ProducedBatch last = producer.last();
-            result.add(new Description(producer.id, last.epoch(), last.lastSequence(), last.timestamp()));
+            result.add(
+                    new Description(producer.id, producer.epoch(), producer.lastSequence(), producer.lastTimestamp()));
         }
         return result;
     }
@@ -169,16 +246,48 @@ public final class ProducerState {
      * records are known to come before it int32.
      */
     public void writeTo(ByteBuf out, long upToIndex) {
+        writeProducers(out, upToIndex, false);
+    }
+
+    /** Whether {@link #writeTo} would lose markers or transactions. */
+    public boolean hasTransactions() {
+        for (Producer producer = oldest; producer != null; producer = producer.newer) {
+            if (producer.lastMarker() != null) {
+                return true;
+            }
+        }
+        return !transactions.isEmpty();
+    }
+
+    /**
+     * Writes like {@link #writeTo}, with each producer's last marker after its batches (present int8; index int64, offset int64, epoch
+     * int16, coordinator epoch int32, timestamp int64), and the {@link Transactions} at the end.
+     *
+     * @param endOffset the offset after that index
+     */
+    public void writeWithTransactions(ByteBuf out, long upToIndex, long endOffset) {
+        writeProducers(out, upToIndex, true);
+        transactions.writeTo(out, endOffset);
+    }
+
+    private void writeProducers(ByteBuf out, long upToIndex, boolean withMarkers) {
         out.writeByte(0);
         int countAt = out.writerIndex();
         int count = 0;
         out.writeInt(0);
         for (Producer producer = oldest; producer != null; producer = producer.newer) {
             List<ProducedBatch> batches = producer.remembered(upToIndex);
-            if (!batches.isEmpty()) {
+            ProducedMarker marker = withMarkers ? producer.markerUpTo(upToIndex) : null;
+            if (!batches.isEmpty() || marker != null) {
                 count++;
                 out.writeLong(producer.id).writeLong(producer.lastSeenMs).writeByte(batches.size());
                 batches.forEach(batch -> write(out, batch));
+                if (withMarkers) {
+                    out.writeBoolean(marker != null);
+                }
+                if (marker != null) {
+                    marker.writeTo(out);
+                }
             }
         }
         out.setInt(countAt, count);
@@ -190,6 +299,17 @@ public final class ProducerState {
      * @param before it says of each batch how many records are known to come before it
      */
     public static ProducerState readFrom(ByteBuf in, boolean before) {
+        return readProducers(in, before, false);
+    }
+
+    /** Reads what {@link #writeWithTransactions} wrote. */
+    public static ProducerState readWithTransactions(ByteBuf in) {
+        ProducerState state = readProducers(in, true, true);
+        state.transactions.readFrom(in);
+        return state;
+    }
+
+    private static ProducerState readProducers(ByteBuf in, boolean before, boolean withMarkers) {
         ProducerState state = new ProducerState();
         in.skipBytes(1);
         int count = in.readInt();
@@ -200,6 +320,9 @@ public final class ProducerState {
             int batches = in.readByte();
             for (int j = 0; j < batches; j++) {
                 producer.add(readBatch(in, before), Long.MAX_VALUE);
+            }
+            if (withMarkers && in.readBoolean()) {
+                producer.add(ProducedMarker.readFrom(in), Long.MAX_VALUE);
             }
         }
         return state;

@@ -1,2 +1,2 @@
-/** The state of idempotent producers in one partition: epochs, sequence numbers and recent batches. */
+/** The state of idempotent producers in one partition: epochs, sequence numbers, recent batches and transactions. */
 package io.flotilla.log.producer;

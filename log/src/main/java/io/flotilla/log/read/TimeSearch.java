@@ -181,7 +181,7 @@ public final class TimeSearch {
     }
 
     private static boolean isInScope(RecordBatch batch, Scope scope) {
-        return !batch.isControl() && batch.lastOffset() >= scope.fromOffset();
+        return !batch.isRaftEntry() && batch.lastOffset() >= scope.fromOffset();
     }
 
     private static RecordBatch load(FileRange range, FileHandle file, long position, RecordBatch header)

@@ -67,10 +67,14 @@ public final class Recovery {
     private final List<Segment> closed = new ArrayList<>();
     private LogState state;
     private long commitMark;
+    private boolean isFromOlderSnapshot;
     /** A snapshot of the log before a damaged segment, which those on the disk are to give way to; or null. */
     private byte[] earlier;
 
     private long scanned;
+
+    /** Compaction has rewritten the segments below this offset since the snapshot was written. */
+    private long compactedTo;
 
     /**
      * @param commitMark index up to which the log is known to be committed and durable here
@@ -105,6 +109,7 @@ public final class Recovery {
     public Outcome run(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
         present = logFiles.segments();
         List<Snapshot> snapshots = snapshots(initialConfiguration, isCheckedInFull);
+        isFromOlderSnapshot = !notes.isEmpty();
         if (snapshots.isEmpty()) {
             String reason = "no snapshot can be read, and the log does not begin at offset 0";
             return new Outcome.Damaged(
@@ -117,6 +122,7 @@ public final class Recovery {
         for (Snapshot snapshot : snapshots) {
             commitMark = Math.max(commitMark, snapshot.index());
             state = new LogState(snapshot);
+            compactedTo = 0;
             Outcome damage = checkSegments();
             if (damage == null && isCheckedInFull) {
                 damage = checkBatches();
@@ -233,6 +239,8 @@ public final class Recovery {
             }
             scanned += handle.size();
             state.compacted(number, number + scan.segments(), scan.state());
+            state.transactions().forgetAbortedBelow(scan.lastRemovedAbort() + 1);
+            compactedTo = state.endOffsetOf(number);
             return true;
         }
     }
@@ -383,6 +391,10 @@ public final class Recovery {
     private Outcome finish(FileHandle last, TailScan scan, String cutReason) throws IOException {
         if (earlier != null) {
             logFiles.returnToSnapshot(Snapshot.decode(earlier).index(), earlier);
+        }
+        if (isFromOlderSnapshot && losses != Losses.ACCEPTED) {
+            // Only decided transactions are compacted. The replay missed the markers that compaction has removed too.
+            state.transactions().forgetOpenBelow(compactedTo);
         }
         long cut = last.size() - state.active().size();
         if (cut > 0) {

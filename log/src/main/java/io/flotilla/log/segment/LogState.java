@@ -5,6 +5,7 @@ import io.flotilla.log.index.TermStarts;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.producer.Transactions;
 import io.flotilla.log.snapshot.CompactionMarks;
 import io.flotilla.log.snapshot.SegmentState;
 import io.flotilla.log.snapshot.Snapshot;
@@ -115,6 +116,10 @@ public final class LogState {
 
     public ProducerState producers() {
         return producers;
+    }
+
+    public Transactions transactions() {
+        return producers.transactions();
     }
 
     public List<Configuration> configurations() {
@@ -262,6 +267,9 @@ public final class LogState {
     /** The keys of all records below an offset were looked at by a compaction. */
     public void cleaned(long offset) {
         compaction = new CompactionMarks(Math.max(compaction.cleanedTo(), offset), compaction.alteredTo());
+        // Their records are gone. A later pass removes the markers, and a consumer must never get a range without its
+        // marker.
+        transactions().forgetAbortedBelow(offset);
     }
 
     /**
@@ -314,6 +322,7 @@ public final class LogState {
         raftEntries.truncateFrom(index);
         termStarts.truncateFrom(index);
         producers.truncateFrom(sequencesFrom);
+        transactions().truncateFrom(offset);
         configurations.removeIf(configuration -> configuration.index() >= index);
         logStarts.removeIf(start -> start.index() >= index);
         lastIndex = index - 1;
@@ -329,6 +338,9 @@ public final class LogState {
     public void committed(long index) {
         if (index > committedIndex) {
             committedIndex = uncommitted.committed(Math.min(index, lastIndex), lastIndex);
+            if (transactions().hasEnded()) {
+                transactions().committed(raftEntries.offsetAfter(committedIndex));
+            }
         }
     }
 
@@ -374,6 +386,7 @@ public final class LogState {
         if (gone > 0) {
             raftEntries.dropBefore(firstIndex());
             termStarts.dropBefore(firstIndex());
+            transactions().forgetAbortedBelow(segments.get(0).baseOffset());
             while (configurations.size() > 1 && configurations.get(1).index() < firstIndex()) {
                 configurations.remove(0);
             }

@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
  * <p>Layout: magic int32, CRC-32C int32 of all that follows, version int16, index int64, term int32, log start offset int64,
  * segments (count int32; each base offset, base index, size, max timestamp and its offset, int64 all), {@link RaftEntries},
  * {@link TermStarts}, configurations (count int32; each index int64, length int32, bytes), {@link ProducerState}, and since version
- * 2 {@link CompactionMarks} (cleaned to, altered to, int64 each).
+ * 2 {@link CompactionMarks} (cleaned to, altered to, int64 each). Version 4 adds transactions to the producers. Only a log that has some writes it, so
+ * a broker of format version 1 can read all others.
  *
  * @param index last index it stands for
  * @param term term of the entry at that index
@@ -37,7 +38,8 @@ public record Snapshot(
         CompactionMarks compaction) {
 
     private static final int MAGIC = 0x464C534E;
-    private static final short VERSION = 3;
+    private static final short VERSION = 4;
+    private static final short SINCE_TRANSACTIONS = 4;
     private static final short SINCE_RECORDS_BEFORE = 3;
     private static final short SINCE_COMPACTION = 2;
     private static final int CHECKED_FROM = 8;
@@ -50,7 +52,8 @@ public record Snapshot(
     /** The bytes to store or send. Copies everything, so the parts may change afterwards. */
     public byte[] encode() {
         ByteBuf out = Unpooled.buffer(256);
-        out.writeInt(MAGIC).writeInt(0).writeShort(VERSION);
+        boolean withTransactions = producers.hasTransactions();
+        out.writeInt(MAGIC).writeInt(0).writeShort(withTransactions ? SINCE_TRANSACTIONS : SINCE_RECORDS_BEFORE);
         out.writeLong(index).writeInt(term).writeLong(logStartOffset);
         out.writeInt(segments.size());
         for (SegmentState segment : segments) {
@@ -64,7 +67,11 @@ public record Snapshot(
             out.writeLong(configuration.index()).writeInt(configuration.bytes().length);
             out.writeBytes(configuration.bytes());
         }
-        producers.writeTo(out, index);
+        if (withTransactions) {
+            producers.writeWithTransactions(out, index, endOffset());
+        } else {
+            producers.writeTo(out, index);
+        }
         out.writeLong(compaction.cleanedTo()).writeLong(compaction.alteredTo());
         byte[] bytes = new byte[out.readableBytes()];
         out.readBytes(bytes);
@@ -98,7 +105,9 @@ public record Snapshot(
                     RaftEntries.readFrom(in),
                     TermStarts.readFrom(in),
                     readConfigurations(in),
-                    ProducerState.readFrom(in, version >= SINCE_RECORDS_BEFORE),
+                    version >= SINCE_TRANSACTIONS
+                            ? ProducerState.readWithTransactions(in)
+                            : ProducerState.readFrom(in, version >= SINCE_RECORDS_BEFORE),
                     version >= SINCE_COMPACTION
                             ? new CompactionMarks(in.readLong(), in.readLong())
                             : CompactionMarks.NONE);

@@ -17,7 +17,15 @@ final class AppendGroup {
     private static final int MOST_BUFFERS = 512;
 
     /** One of them; it holds a reference to the bytes. */
-    record Append(Segment segment, long position, ByteBuf bytes, int generation, long lastIndex, int term, int entries)
+    record Append(
+            Segment segment,
+            long position,
+            ByteBuf bytes,
+            int generation,
+            long lastIndex,
+            int term,
+            int entries,
+            boolean mustSync)
             implements LogWriter.Work {}
 
     private final List<Append> appends = new ArrayList<>();
@@ -25,6 +33,7 @@ final class AppendGroup {
     private int bufferCount;
     private long bytes;
     private long entries;
+    private boolean mustSync;
 
     boolean isEmpty() {
         return appends.isEmpty();
@@ -38,6 +47,11 @@ final class AppendGroup {
     /** Log indexes that all appends span. */
     long entries() {
         return entries;
+    }
+
+    /** Whether any of the appends must be synced despite write caching. */
+    boolean mustSync() {
+        return mustSync;
     }
 
     Append first() {
@@ -60,6 +74,7 @@ final class AppendGroup {
         appends.add(append);
         bytes += append.bytes().readableBytes();
         entries += append.entries();
+        mustSync |= append.mustSync();
         addBuffersOf(append);
     }
 
@@ -113,6 +128,7 @@ final class AppendGroup {
         appends.clear();
         bytes = 0;
         entries = 0;
+        mustSync = false;
         forgetBuffers();
     }
 

@@ -94,6 +94,9 @@ public final class LogWriter extends RedoTarget {
     private long unsynced;
     private long unsyncedEntries;
     private Append lastWritten;
+
+    /** Some of the unsynced bytes must not be reported before they are synced. */
+    private boolean syncDue;
     /** How much of the queue goes to the redo journal in this round. */
     private int redoAppends;
     /** Bytes of the segment that are durable in the redo journal only. */
@@ -123,8 +126,12 @@ public final class LogWriter extends RedoTarget {
         syncInterval = entries;
     }
 
-    /** Queues an append; takes a reference to the bytes of its own. {@link #kick} when all is queued. */
-    public void append(TailChunk chunk, int generation) {
+    /**
+     * Queues an append; takes a reference to the bytes of its own. {@link #kick} when all is queued.
+     *
+     * @param mustSync report it only once it is synced, also with caching
+     */
+    public void append(TailChunk chunk, int generation, boolean mustSync) {
         count(chunk.size());
         queue.add(new Append(
                 chunk.segment(),
@@ -133,7 +140,8 @@ public final class LogWriter extends RedoTarget {
                 generation,
                 chunk.lastIndex(),
                 chunk.term(),
-                (int) (chunk.lastIndex() - chunk.firstIndex() + 1)));
+                (int) (chunk.lastIndex() - chunk.firstIndex() + 1),
+                mustSync));
     }
 
     private void count(long change) {
@@ -261,7 +269,7 @@ public final class LogWriter extends RedoTarget {
                 current = null;
             }
             writeGroup();
-            if (!caching) {
+            if (!caching || syncDue) {
                 syncAppends();
             }
         } catch (ShortageException e) {
@@ -322,10 +330,11 @@ public final class LogWriter extends RedoTarget {
         unsynced += group.bytes();
         unsyncedEntries += group.entries();
         lastWritten = group.last();
+        syncDue |= group.mustSync();
         releaseGroup();
         if (caching && unsyncedEntries >= syncInterval) {
             syncAppends();
-        } else if (caching) {
+        } else if (caching && !syncDue) {
             report(lastWritten, false);
         }
     }
@@ -419,6 +428,7 @@ public final class LogWriter extends RedoTarget {
             handle.sync();
             unsynced = 0;
             unsyncedEntries = 0;
+            syncDue = false;
             settled();
             report(lastWritten, true);
         }

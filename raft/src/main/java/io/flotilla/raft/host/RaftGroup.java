@@ -133,6 +133,11 @@ public final class RaftGroup {
         return result;
     }
 
+    /** Whether the group is inside one of its callbacks, so that an entry proposed now reaches storage only after that returns. */
+    public boolean defersProposals() {
+        return working;
+    }
+
     /**
      * Proposes the next configuration of the group; see {@link RaftCore#proposeConfiguration}. What comes of it is told by
      * {@link GroupListener#membersChanged}.

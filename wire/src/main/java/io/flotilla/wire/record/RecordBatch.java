@@ -245,7 +245,7 @@ public final class RecordBatch {
 
     /** Whether compaction has changed it: other replicas may hold other bytes for the same place. */
     public boolean isCompacted() {
-        return !isControl() && (recordCount() != offsetCount() || hasDeleteHorizon());
+        return !isRaftEntry() && (recordCount() != offsetCount() || hasDeleteHorizon());
     }
 
     /** Absolute index in {@link #buffer} of the first byte after the header, where the (compressed) records begin. */
@@ -277,6 +277,15 @@ public final class RecordBatch {
         int typeBit = type == TimestampType.LOG_APPEND_TIME ? TIMESTAMP_TYPE_BIT : 0;
         buffer.setShort(position + ATTRIBUTES, withoutType | typeBit);
         buffer.setLong(position + MAX_TIMESTAMP, maxTimestamp);
+        writeCrc();
+    }
+
+    /**
+     * Makes a batch of a committed transaction independent of its marker, and computes the CRC again. The batch also gets the delete
+     * horizon bit, so that it {@linkplain #isCompacted counts as compacted}; if it has tombstones, their horizon must be set already.
+     */
+    public void clearTransactional() {
+        buffer.setShort(position + ATTRIBUTES, (attributes() & ~TRANSACTIONAL_BIT) | DELETE_HORIZON_BIT);
         writeCrc();
     }
 

@@ -15,11 +15,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * DescribeProducers (61), version 0: the idempotent producers a partition remembers (KIP-664). Any replica answers, from its
- * own log. There are no transactions to tell of.
+ * own log.
  */
 public final class DescribeProducersHandler implements Handler<DescribeProducersRequest, DescribeProducersResponse> {
-    private static final int NO_COORDINATOR = -1;
-
     private final Partitions partitions;
 
     public DescribeProducersHandler(Partitions partitions) {
@@ -53,21 +51,24 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
     }
 
     private static DescribeProducersResponse.Partition describe(Replica replica, int partition) {
+        ProducerState producers = replica.log().producers();
         return DescribeProducersResponse.Partition.builder()
                 .partitionIndex(partition)
-                .activeProducers(replica.log().producers().describe().stream()
-                        .map(DescribeProducersHandler::producer)
+                .activeProducers(producers.describe().stream()
+                        .map(producer -> producer(producers, producer))
                         .toList())
                 .build();
     }
 
-    private static DescribeProducersResponse.Producer producer(ProducerState.Description producer) {
+    private static DescribeProducersResponse.Producer producer(
+            ProducerState producers, ProducerState.Description producer) {
         return DescribeProducersResponse.Producer.builder()
                 .producerId(producer.producerId())
                 .producerEpoch(producer.epoch())
                 .lastSequence(producer.lastSequence())
                 .lastTimestamp(producer.lastTimestamp())
-                .coordinatorEpoch(NO_COORDINATOR)
+                .coordinatorEpoch(producers.coordinatorEpoch(producer.producerId()))
+                .currentTxnStartOffset(producers.transactions().firstOffsetOf(producer.producerId()))
                 .build();
     }
 

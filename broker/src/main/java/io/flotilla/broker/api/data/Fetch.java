@@ -37,8 +37,9 @@ final class Fetch {
      * @param minBytes to wait for
      * @param maxBytes limit of the whole answer, save that one batch may exceed it
      * @param maxWaitMs how long to wait for {@code minBytes}
+     * @param readCommitted whether to stop at the last stable offset
      */
-    record Limits(int minBytes, int maxBytes, int maxWaitMs) {}
+    record Limits(int minBytes, int maxBytes, int maxWaitMs, boolean readCommitted) {}
 
     /**
      * @param wanted what to fetch, in the order it is to be served
@@ -67,7 +68,7 @@ final class Fetch {
                 topic = Partitions.topic(image, key.topic(), key.topicId());
             }
             last = key;
-            parts.add(new FetchPart(partition, partitions.find(topic, byId, key.partition())));
+            parts.add(new FetchPart(partition, partitions.find(topic, byId, key.partition()), limits.readCommitted()));
         }
         if (!timeUp) {
             timer = loop.schedule(this::timeIsUp, limits.maxWaitMs());

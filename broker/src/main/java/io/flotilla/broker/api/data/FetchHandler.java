@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fetch (1), versions 4 to 18: committed records, from any replica, up to its high watermark. Sessions make repeated fetches
- * small (KIP-227); version 11 sends consumers to a nearer replica (KIP-392), leader hints came with version 12, topic ids with
+ * Fetch (1), versions 4 to 18: committed records, from any replica, up to its high watermark or, for {@code read_committed}, its
+ * last stable offset. Sessions make repeated fetches small (KIP-227); version 11 sends consumers to a nearer replica (KIP-392), leader hints came with version 12, topic ids with
  * 13, addresses of leaders with 16.
  */
 public final class FetchHandler implements Handler<FetchRequest, FetchResponse> {
@@ -56,6 +56,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         if (request.replicaId() >= 0 || request.replicaState().replicaId() >= 0) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "replicas are replicated by Raft, not by Fetch");
         }
+        boolean readCommitted = IsolationLevel.isReadCommitted(request.isolationLevel());
         FetchSessions.Opened found = sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS);
         if (found instanceof FetchSessions.Opened.Session opened) {
             List<FetchSession.Wanted> wanted = opened.session().wanted();
@@ -63,7 +64,8 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             Fetch.Limits limits = new Fetch.Limits(
                     Math.min(request.minBytes(), maxBytes),
                     maxBytes,
-                    Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs());
+                    Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs(),
+                    readCommitted);
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
             return new Fetch(context.loop(), partitions, wanted, nearer, limits, clock.nanoTime())
                     .run(context.apiVersion())

@@ -5,6 +5,7 @@ import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.log.PartitionLog;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.quorum.NodeSet;
@@ -13,6 +14,7 @@ import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -30,15 +32,22 @@ final class FetchPart {
 
     private final FetchSession.Wanted wanted;
     private final Partitions.Found found;
+    private final boolean readCommitted;
     private ErrorCode error = ErrorCode.NONE;
     /** The high watermark that was looked at; what is committed past it is news. */
     private long highWatermark;
+    /** Where reading ended then: at the last stable offset for {@code read_committed}, else at the high watermark. */
+    private long readableEnd;
+
     /** The term that was looked at. */
     private int term;
     /** The consumer knows of more than this replica does. */
     private boolean behind;
 
     private ByteBuf records = Unpooled.EMPTY_BUFFER;
+
+    /** The aborted transactions that overlap the records; empty unless {@code read_committed}. */
+    private List<FetchResponse.AbortedTransaction> aborted = List.of();
     /** However long the consumer waits, it gets no more of this partition at once. */
     private boolean full;
     /** Made for the first wait and used for each; touched on the replica's loop only. */
@@ -49,9 +58,10 @@ final class FetchPart {
     /** Whether a quorum has confirmed that what is known here is not out of date; null while it was not asked. */
     private Boolean confirmed;
 
-    FetchPart(FetchSession.Wanted wanted, Partitions.Found found) {
+    FetchPart(FetchSession.Wanted wanted, Partitions.Found found, boolean readCommitted) {
         this.wanted = wanted;
         this.found = found;
+        this.readCommitted = readCommitted;
     }
 
     /** Looks whether this replica can serve what is wanted. */
@@ -72,7 +82,9 @@ final class FetchPart {
     private void check(Replica replica) {
         // Only a leader that has committed in its term knows where the log ends; another replica may simply be behind.
         boolean knowsTheEnd = replica.isLeading();
+        long stable = replica.lastStableOffset();
         highWatermark = replica.highWatermark();
+        readableEnd = readCommitted ? stable : highWatermark;
         term = replica.term();
         ErrorCode epoch = Partitions.checkEpoch(replica, wanted.request.currentLeaderEpoch());
         if (epoch == ErrorCode.UNKNOWN_LEADER_EPOCH && !knowsTheEnd) {
@@ -102,7 +114,7 @@ final class FetchPart {
     }
 
     boolean hasRecords() {
-        return error == ErrorCode.NONE && !behind && offset() < highWatermark;
+        return error == ErrorCode.NONE && !behind && offset() < readableEnd;
     }
 
     /** Whether somebody nearer to the consumer may have what is wanted. */
@@ -206,7 +218,23 @@ final class FetchPart {
             }
         }
         int limit = Math.min(wanted.request.partitionMaxBytes(), room);
-        return room > 0 && hasRecords() ? replica.read(offset(), limit, atLeastOne) : nothing();
+        if (room <= 0 || !hasRecords()) {
+            return nothing();
+        }
+        return readCommitted
+                ? replica.readStable(offset(), limit, atLeastOne).thenApply(result -> findAborted(replica, result))
+                : replica.read(offset(), limit, atLeastOne);
+    }
+
+    /** Runs in the turn of the replica's loop that completes the read, so no compaction comes between the records and their ranges. */
+    private ReadResult findAborted(Replica replica, ReadResult result) {
+        if (result instanceof ReadResult.Batches batches && batches.bytes().isReadable()) {
+            PartitionLog log = replica.log();
+            aborted = log.abortedTransactions(offset(), log.offsetAfter(batches.lastIndex())).stream()
+                    .map(range -> new FetchResponse.AbortedTransaction(range.producerId(), range.firstOffset()))
+                    .toList();
+        }
+        return result;
     }
 
     private static CompletableFuture<ReadResult> nothing() {
@@ -252,6 +280,7 @@ final class FetchPart {
         records.release();
         records = Unpooled.EMPTY_BUFFER;
         full = false;
+        aborted = List.of();
     }
 
     // ---- waiting, on the replica's loop
@@ -277,11 +306,14 @@ final class FetchPart {
             };
         }
         Replica replica = found.replica();
-        if (replica.term() == term) {
-            // A partition that had some, though too few, records is waited on past what was seen of it.
-            replica.awaitRecord(Math.max(offset(), highWatermark), deadlineNanos, wait);
-        } else {
+        // A partition that had some, though too few, records is waited on past what was seen of it.
+        long next = Math.max(offset(), readableEnd);
+        if (replica.term() != term) {
             loop.execute(wake);
+        } else if (readCommitted) {
+            replica.awaitStableRecord(next, deadlineNanos, wait);
+        } else {
+            replica.awaitRecord(next, deadlineNanos, wait);
         }
     }
 
@@ -305,13 +337,15 @@ final class FetchPart {
                 .preferredReadReplica(readFrom)
                 .records(records);
         if (error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            long stable = found.replica().lastStableOffset();
             long committed = found.replica().highWatermark();
-            if (isOutdatedEmptyBatch(committed)) {
+            if (isOutdatedEmptyBatch(readCommitted ? stable : committed)) {
                 reset();
                 answer.records(records);
             }
             answer.highWatermark(committed)
-                    .lastStableOffset(committed)
+                    .lastStableOffset(stable)
+                    .abortedTransactions(aborted)
                     .logStartOffset(found.replica().logStartOffset());
         }
         if (diverging != null) {

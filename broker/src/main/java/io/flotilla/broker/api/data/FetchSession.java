@@ -25,6 +25,7 @@ final class FetchSession {
         final Key key;
         FetchRequest.Partition request;
         long toldHighWatermark = -1;
+        long toldLastStable = -1;
         long toldLogStart = -1;
 
         Wanted(Key key, FetchRequest.Partition request) {
@@ -36,10 +37,12 @@ final class FetchSession {
         boolean isNews(FetchResponse.Partition answer) {
             boolean news = answer.errorCode() != 0
                     || answer.highWatermark() != toldHighWatermark
+                    || answer.lastStableOffset() != toldLastStable
                     || answer.logStartOffset() != toldLogStart
                     || answer.preferredReadReplica() != NearestReplica.LEADER
                     || answer.records() != null && answer.records().isReadable();
             toldHighWatermark = answer.errorCode() == 0 ? answer.highWatermark() : -1;
+            toldLastStable = answer.lastStableOffset();
             toldLogStart = answer.logStartOffset();
             return news;
         }

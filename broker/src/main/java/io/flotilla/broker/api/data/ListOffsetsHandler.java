@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * committed in its term answers: before that its high watermark may lie below what the leader before it has told (KIP-207). And
  * only once a quorum has confirmed that it leads (ReadIndex), so that no answer is older than the question.
  *
- * <p>Without transactions every committed record is stable, so both isolation levels end at the high watermark. Nothing is
+ * <p>The log ends at the last stable offset for {@code read_committed}, else at the high watermark. Nothing is
  * tiered, so the earliest local offset is the earliest there is, and there is no latest tiered one.
  */
 public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, ListOffsetsResponse> {
@@ -53,6 +53,7 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
 
     @Override
     public CompletableFuture<ListOffsetsResponse> handle(RequestContext context, ListOffsetsRequest request) {
+        boolean readCommitted = IsolationLevel.isReadCommitted(request.isolationLevel());
         record Key(String topic, int partition) {}
         Set<Key> seen = new HashSet<>();
         Set<Key> twice = new HashSet<>();
@@ -67,14 +68,14 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
                             Key key = new Key(topic.name(), partition.partitionIndex());
                             return twice.contains(key)
                                     ? failed(partition, ErrorCode.INVALID_REQUEST)
-                                    : answer(context, image.topic(topic.name()), partition);
+                                    : answer(context, image.topic(topic.name()), partition, readCommitted);
                         })
                         .thenApply(answers -> new ListOffsetsResponse.Topic(topic.name(), answers)))
                 .thenApply(ListOffsetsHandler::response);
     }
 
     private CompletableFuture<ListOffsetsResponse.Partition> answer(
-            RequestContext context, TopicInfo topic, ListOffsetsRequest.Partition asked) {
+            RequestContext context, TopicInfo topic, ListOffsetsRequest.Partition asked, boolean readCommitted) {
         if (!isKnown(asked.timestamp(), context.apiVersion())) {
             return failed(asked, ErrorCode.UNSUPPORTED_VERSION);
         }
@@ -83,19 +84,19 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
             return failed(asked, found.error());
         }
         Replica replica = found.replica();
-        return PartitionCalls.ask(replica, () -> answer(context, replica, asked));
+        return PartitionCalls.ask(replica, () -> answer(context, replica, asked, readCommitted));
     }
 
     /** Answers once a quorum has confirmed that this replica still leads: one that was deposed may not know it yet. */
     private static CompletableFuture<ListOffsetsResponse.Partition> answer(
-            RequestContext context, Replica replica, ListOffsetsRequest.Partition asked) {
+            RequestContext context, Replica replica, ListOffsetsRequest.Partition asked, boolean readCommitted) {
         ErrorCode error = check(context, replica, asked);
         if (error != ErrorCode.NONE) {
             return failed(asked, error);
         }
         return replica.confirm().thenCompose(confirmed -> {
             ErrorCode now = confirmed ? check(context, replica, asked) : ErrorCode.NOT_LEADER_OR_FOLLOWER;
-            return now == ErrorCode.NONE ? answerConfirmed(context, replica, asked) : failed(asked, now);
+            return now == ErrorCode.NONE ? answerConfirmed(context, replica, asked, readCommitted) : failed(asked, now);
         });
     }
 
@@ -109,8 +110,9 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
     }
 
     private static CompletableFuture<ListOffsetsResponse.Partition> answerConfirmed(
-            RequestContext context, Replica replica, ListOffsetsRequest.Partition asked) {
-        return find(replica, asked.timestamp())
+            RequestContext context, Replica replica, ListOffsetsRequest.Partition asked, boolean readCommitted) {
+        long end = readCommitted ? replica.lastStableOffset() : replica.highWatermark();
+        return find(replica, asked.timestamp(), end)
                 .handle((position, failure) ->
                         failure == null ? found(context, asked, position) : refused(asked, reported(replica, failure)));
     }
@@ -122,9 +124,8 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
         return ErrorCode.KAFKA_STORAGE_ERROR;
     }
 
-    private static CompletableFuture<RecordPosition> find(Replica replica, long timestamp) {
+    private static CompletableFuture<RecordPosition> find(Replica replica, long timestamp, long end) {
         PartitionLog log = replica.log();
-        long end = replica.highWatermark();
         if (timestamp >= 0) {
             return log.findByTimestamp(timestamp, end);
         }
@@ -136,7 +137,8 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
             position = new RecordPosition(end, -1, replica.term());
         } else if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
             long start = log.logStartOffset();
-            position = new RecordPosition(start, -1, start < end ? log.termAt(log.indexOf(start)) : replica.term());
+            position = new RecordPosition(
+                    start, -1, start < replica.highWatermark() ? log.termAt(log.indexOf(start)) : replica.term());
         }
         return CompletableFuture.completedFuture(position);
     }

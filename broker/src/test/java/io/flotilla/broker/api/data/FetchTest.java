@@ -195,7 +195,7 @@ class FetchTest extends FetchFixture {
                 TestClient.partitions(cluster, leader),
                 List.of(good, broken),
                 NodeSet.EMPTY,
-                new Fetch.Limits(1, MAX_BYTES, 500),
+                new Fetch.Limits(1, MAX_BYTES, 500, false),
                 cluster.loop.nanoTime());
         CompletableFuture<List<FetchResponse.Partition>> answer = fetch.run((short) LATEST);
         assertThat(answer).isNotDone();

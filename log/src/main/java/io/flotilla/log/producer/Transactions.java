@@ -1,0 +1,195 @@
+package io.flotilla.log.producer;
+
+import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.index.AbortedTransactions;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The transactions of one log. A transaction is open from its first batch, ended once its marker is appended, and decided once that
+ * marker is committed. A truncation undoes the first two. Not thread-safe.
+ */
+@NullMarked
+public final class Transactions {
+    private static final long NO_MARKER = Long.MAX_VALUE;
+
+    /** A transaction that is not decided. */
+    static final class Undecided {
+        final long producerId;
+        final long firstOffset;
+        final long startedMs;
+
+        /** Base offset of the last batch that was appended or replayed since the log was opened, else the first offset. */
+        private long lastBatchOffset;
+
+        private long markerOffset = NO_MARKER;
+
+        private Undecided(long producerId, long firstOffset, long startedMs) {
+            this.producerId = producerId;
+            this.firstOffset = firstOffset;
+            this.startedMs = startedMs;
+            this.lastBatchOffset = firstOffset;
+        }
+    }
+
+    /** By first offset. Each is also in exactly one of {@link #open} and {@link #ended}. */
+    private final NavigableMap<Long, Undecided> undecided = new TreeMap<>();
+
+    /** By producer id. */
+    private final Map<Long, Undecided> open = new HashMap<>();
+
+    /** In the order of their markers. */
+    private final Deque<Undecided> ended = new ArrayDeque<>(0);
+
+    /** Includes ended ones; no read below the last stable offset overlaps those. */
+    private final AbortedTransactions aborted = new AbortedTransactions();
+
+    Transactions() {}
+
+    /** Returns the first offset of the oldest undecided transaction, or {@link Long#MAX_VALUE}. */
+    public long firstUnstableOffset() {
+        return undecided.isEmpty() ? Long.MAX_VALUE : undecided.firstKey();
+    }
+
+    /** Whether a producer has a transaction without a marker. */
+    public boolean isOpen(long producerId) {
+        return !open.isEmpty() && open.containsKey(producerId);
+    }
+
+    /** Returns the first offset of a producer's open transaction, or -1. */
+    public long firstOffsetOf(long producerId) {
+        Undecided transaction = open.get(producerId);
+        return transaction == null ? -1 : transaction.firstOffset;
+    }
+
+    /** Returns the number of transactions without a marker. */
+    public int openCount() {
+        return open.size();
+    }
+
+    /** Returns when the oldest undecided transaction began, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
+    public long oldestStartMs() {
+        return undecided.isEmpty() ? Long.MAX_VALUE : undecided.firstEntry().getValue().startedMs;
+    }
+
+    /** Returns the aborted transactions that may have records from one offset up to another, by first offset. */
+    public List<AbortedTransaction> aborted(long fromOffset, long toOffset) {
+        return aborted.overlapping(fromOffset, toOffset);
+    }
+
+    /** Returns the offset of the last marker below an offset that ends a listed aborted transaction, or -1. */
+    public long lastAbortBelow(long offset) {
+        return aborted.lastMarkerBelow(offset);
+    }
+
+    /** Whether any marker waits for its commit. */
+    public boolean hasEnded() {
+        return !ended.isEmpty();
+    }
+
+    /** Decides the transactions whose markers are below the high watermark. */
+    public void committed(long highWatermark) {
+        while (!ended.isEmpty() && ended.getFirst().markerOffset < highWatermark) {
+            undecided.remove(ended.removeFirst().firstOffset);
+        }
+    }
+
+    /** Undoes the batches and markers from an offset on, none of which is committed. */
+    public void truncateFrom(long offset) {
+        aborted.truncateFrom(offset);
+        while (!ended.isEmpty() && ended.getLast().markerOffset >= offset) {
+            ended.removeLast().markerOffset = NO_MARKER;
+        }
+        undecided.tailMap(offset, true).clear();
+        open.clear();
+        open().forEach(transaction -> open.put(transaction.producerId, transaction));
+    }
+
+    /** Forgets the aborted transactions whose marker is below an offset. The log must hold none of their records. */
+    public void forgetAbortedBelow(long offset) {
+        aborted.dropBelow(offset);
+    }
+
+    /** Forgets the open transactions that have no batch from an offset on. The caller must know that they were decided. */
+    public void forgetOpenBelow(long offset) {
+        for (Undecided transaction : open()) {
+            if (transaction.lastBatchOffset < offset) {
+                open.remove(transaction.producerId);
+                undecided.remove(transaction.firstOffset);
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return undecided.isEmpty() && aborted.isEmpty();
+    }
+
+    /** Returns those without a marker, oldest first. */
+    List<Undecided> open() {
+        return undecided.values().stream()
+                .filter(transaction -> transaction.markerOffset == NO_MARKER)
+                .toList();
+    }
+
+    void appendBatch(long producerId, long baseOffset, long nowMs) {
+        Undecided transaction = open.get(producerId);
+        if (transaction == null) {
+            transaction = new Undecided(producerId, baseOffset, nowMs);
+            open.put(producerId, transaction);
+            undecided.put(baseOffset, transaction);
+        }
+        transaction.lastBatchOffset = baseOffset;
+    }
+
+    /** A marker may find nothing open: it was repeated, the transaction wrote nothing here, or compaction settled its batches. */
+    void appendMarker(long producerId, long offset, boolean commit) {
+        Undecided transaction = open.remove(producerId);
+        if (transaction != null) {
+            transaction.markerOffset = offset;
+            ended.addLast(transaction);
+            if (!commit) {
+                aborted.add(producerId, transaction.firstOffset, offset, firstUnstableOffset());
+            }
+        }
+    }
+
+    /**
+     * Writes the state of a committed log that ends at an offset: the open transactions (count int32; each: producer id, first offset
+     * and start time, all int64), then the {@link AbortedTransactions}. A transaction that spans the offset and is known to have
+     * committed is left out, because readers may see its records in any case.
+     */
+    void writeTo(ByteBuf out, long endOffset) {
+        List<Undecided> spanning = new ArrayList<>();
+        for (Undecided transaction : undecided.headMap(endOffset, false).values()) {
+            if (transaction.markerOffset >= endOffset) {
+                spanning.add(transaction);
+            }
+        }
+        for (AbortedTransaction transaction : aborted.overlapping(endOffset, endOffset)) {
+            if (!undecided.containsKey(transaction.firstOffset())) {
+                spanning.add(new Undecided(transaction.producerId(), transaction.firstOffset(), 0));
+            }
+        }
+        out.writeInt(spanning.size());
+        for (Undecided transaction : spanning) {
+            out.writeLong(transaction.producerId).writeLong(transaction.firstOffset);
+            out.writeLong(transaction.startedMs);
+        }
+        aborted.writeTo(out, endOffset);
+    }
+
+    void readFrom(ByteBuf in) {
+        for (int count = in.readInt(); count > 0; count--) {
+            appendBatch(in.readLong(), in.readLong(), in.readLong());
+        }
+        aborted.readFrom(in);
+    }
+}
