@@ -33,6 +33,7 @@ request
   requestApiKey  int16
   requestVersion int16
   body           records     # the request without its header
+  principal      string?  = null tag 0   # who sent it; null from brokers that know only anonymous clients
 
 response
   errorCode  int16           # NOT_CONTROLLER: not answered, ask another broker

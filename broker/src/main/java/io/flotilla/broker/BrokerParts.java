@@ -38,6 +38,7 @@ import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.UpToDateHandler;
+import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.wire.message.ApiMessage;
 import java.io.IOException;
 import java.util.List;
@@ -272,6 +273,11 @@ final class BrokerParts {
 
     Metrics metrics() {
         return metrics;
+    }
+
+    /** Where to record failed logins. The dispatcher records denials and changes. */
+    AuditLog audit() {
+        return AuditLog.OFF;
     }
 
     Health health() {

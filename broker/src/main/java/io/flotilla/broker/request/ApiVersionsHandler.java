@@ -63,6 +63,11 @@ final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersion
     }
 
     @Override
+    public Access<ApiVersionsRequest, ApiVersionsResponse> access() {
+        return Access.open();
+    }
+
+    @Override
     public CompletableFuture<ApiVersionsResponse> handle(RequestContext context, ApiVersionsRequest request) {
         boolean named = context.apiVersion() >= FIRST_WITH_SOFTWARE_NAME;
         if (named

@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.LeaderTable;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
@@ -67,8 +68,9 @@ public final class ControllerClient implements ControllerChannel {
     @SuppressWarnings("unchecked") // an API's handler answers with that API's response
     private <R extends ApiMessage> CompletableFuture<R> askHere(ApiKey api, ApiMessage request) {
         Route route = table.get().route(api.number()).orElseThrow();
-        RequestContext context =
-                new RequestContext(loop, api.highestVersion(), "broker-" + nodeId, "127.0.0.1", 0, 0, false);
+        RequestContext context = new RequestContext(
+                        loop, api.highestVersion(), "broker-" + nodeId, "127.0.0.1", 0, 0, false)
+                .from(Principal.BROKER);
         return CompletableFuture.supplyAsync(() -> route.handle(context, request), loop)
                 .thenCompose(response -> (CompletableFuture<R>) (CompletableFuture<?>) response);
     }

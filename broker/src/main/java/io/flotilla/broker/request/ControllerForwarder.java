@@ -82,6 +82,7 @@ public final class ControllerForwarder {
                 ForwardRequest forward = ForwardRequest.builder()
                         .clientId(context.clientId())
                         .clientAddress(context.clientAddress())
+                        .principal(context.principal().toString())
                         .requestApiKey(route.api().number())
                         .requestVersion(context.apiVersion())
                         .body(body.retainedSlice())

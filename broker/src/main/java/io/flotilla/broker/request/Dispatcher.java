@@ -58,6 +58,10 @@ public final class Dispatcher {
 
     /** Has a request answered, here or by the controller; failures are answers too, so the future never fails. */
     CompletableFuture<Reply> answer(Route route, RequestContext context, ApiMessage request, ByteBuf body) {
+        if (route.isTooEarly(context)) {
+            // Any error code would mislead. Clients treat this like a broker that does not listen yet.
+            return CompletableFuture.completedFuture(new Reply.Close("this broker has not loaded the ACLs yet"));
+        }
         CompletableFuture<Reply> reply = route.onController(request)
                 ? forwarder.forward(route, context, request, body)
                 : route.handle(context, request).thenApply(Reply::of);

@@ -1,5 +1,7 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
@@ -37,6 +39,12 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
         return false;
     }
 
+    /** Only peers reach this handler, so it can believe the principal that they name. */
+    @Override
+    public Access<ForwardRequest, ForwardResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
+    }
+
     @Override
     public CompletableFuture<ForwardResponse> handle(RequestContext context, ForwardRequest forward) {
         short version = forward.requestVersion();
@@ -48,7 +56,14 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
         }
         ApiMessage request = read(route, forward);
         RequestContext client = new RequestContext(
-                context.loop(), version, forward.clientId(), forward.clientAddress(), context.connectionId(), 0, true);
+                        context.loop(),
+                        version,
+                        forward.clientId(),
+                        forward.clientAddress(),
+                        context.connectionId(),
+                        0,
+                        true)
+                .from(forward.principal() == null ? Principal.ANONYMOUS : Principal.parse(forward.principal()));
         return route.handle(client, request).handle((response, thrown) -> {
             if (thrown == null) {
                 return answer(response, version);

@@ -1,8 +1,10 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,6 +17,16 @@ import java.util.concurrent.CompletableFuture;
 public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
     /** The API this handler answers; its versions are the ones advertised unless narrowed below. */
     ApiKey api();
+
+    /** The rights that a request needs. Called once. Every handler of a broker overrides this; a test fails for one that does not. */
+    default Access<Q, R> access() {
+        return Access.undeclared();
+    }
+
+    /** The administrative changes that a request made or attempted, for the audit log. Called on any thread. */
+    default List<Change> changes(Q request, R response) {
+        return List.of();
+    }
 
     /** Whether ApiVersions lists it; private messages between brokers are not listed. */
     default boolean advertised() {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 public final class HandlerTable {
     private final Map<ApiKey, Route> routes = new EnumMap<>(ApiKey.class);
     private final LogThrottle logThrottle;
+    private final Gatekeeper gatekeeper;
 
     /**
      * The given handlers, and two that the table knows best itself: ApiVersions, and Forward for those
@@ -29,6 +30,17 @@ public final class HandlerTable {
      */
     public HandlerTable(
             List<Handler<?, ?>> handlers, Supplier<Optional<FeatureLevels>> levels, Clock clock, Metrics metrics) {
+        this(handlers, Gatekeeper.OFF, levels, clock, metrics);
+    }
+
+    /** Like the shorter form, with authorization and auditing. */
+    public HandlerTable(
+            List<Handler<?, ?>> handlers,
+            Gatekeeper gatekeeper,
+            Supplier<Optional<FeatureLevels>> levels,
+            Clock clock,
+            Metrics metrics) {
+        this.gatekeeper = gatekeeper;
         this.logThrottle = new LogThrottle(clock);
         List<ApiKey> advertised = new ArrayList<>();
         Map<ApiKey, Route> onController = new EnumMap<>(ApiKey.class);
@@ -47,7 +59,7 @@ public final class HandlerTable {
     }
 
     private Route add(Handler<?, ?> handler, Metrics metrics) {
-        Route route = new Route(handler, metrics.api(handler.api().title()), logThrottle);
+        Route route = new Route(handler, gatekeeper, metrics.api(handler.api().title()), logThrottle);
         if (routes.put(handler.api(), route) != null) {
             throw new IllegalArgumentException("two handlers for " + handler.api());
         }

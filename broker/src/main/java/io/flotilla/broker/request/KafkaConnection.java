@@ -4,6 +4,8 @@ import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.Frames;
 import io.flotilla.wire.message.ApiMessage;
@@ -115,7 +117,9 @@ final class KafkaConnection implements ConnectionHandler {
                 id,
                 (int) TimeUnit.NANOSECONDS.toMillis(waitedNanos),
                 false,
-                listener);
+                listener,
+                peer ? Principal.BROKER : connection.principal(),
+                Permissions.ALL);
     }
 
     private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {

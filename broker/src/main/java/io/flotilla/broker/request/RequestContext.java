@@ -1,6 +1,8 @@
 package io.flotilla.broker.request;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Permissions;
 
 /**
  * Who asks, and how.
@@ -13,6 +15,8 @@ import io.flotilla.broker.env.EventLoop;
  * @param waitedMs how long the request has waited for its turn
  * @param forwarded true when another broker passed the request on
  * @param listener the name of the listener that the client connected to; empty if another broker sent the request
+ * @param principal who sent the request; for a forwarded one, the client
+ * @param permissions what the principal may do; the dispatcher narrows them before a handler runs
  */
 public record RequestContext(
         EventLoop loop,
@@ -22,9 +26,11 @@ public record RequestContext(
         long connectionId,
         int waitedMs,
         boolean forwarded,
-        String listener) {
+        String listener,
+        Principal principal,
+        Permissions permissions) {
 
-    /** The context of a request that came through no listener for clients. */
+    /** The context of a request that came through no listener for clients, from an anonymous sender. */
     public RequestContext(
             EventLoop loop,
             short apiVersion,
@@ -33,6 +39,45 @@ public record RequestContext(
             long connectionId,
             int waitedMs,
             boolean forwarded) {
-        this(loop, apiVersion, clientId, clientAddress, connectionId, waitedMs, forwarded, "");
+        this(
+                loop,
+                apiVersion,
+                clientId,
+                clientAddress,
+                connectionId,
+                waitedMs,
+                forwarded,
+                "",
+                Principal.ANONYMOUS,
+                Permissions.ALL);
+    }
+
+    /** Returns this context with another sender. */
+    public RequestContext from(Principal sender) {
+        return new RequestContext(
+                loop,
+                apiVersion,
+                clientId,
+                clientAddress,
+                connectionId,
+                waitedMs,
+                forwarded,
+                listener,
+                sender,
+                permissions);
+    }
+
+    RequestContext with(Permissions narrowed) {
+        return new RequestContext(
+                loop,
+                apiVersion,
+                clientId,
+                clientAddress,
+                connectionId,
+                waitedMs,
+                forwarded,
+                listener,
+                principal,
+                narrowed);
     }
 }

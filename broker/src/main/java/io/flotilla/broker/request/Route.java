@@ -17,13 +17,17 @@ public final class Route {
 
     private final ApiKey api;
     private final Handler<ApiMessage, ApiMessage> handler;
+    private final Access<ApiMessage, ApiMessage> access;
+    private final Gatekeeper gatekeeper;
     private final ApiMetrics metrics;
     private final LogThrottle logThrottle;
 
     @SuppressWarnings("unchecked") // a handler's request type is the one its API reads
-    Route(Handler<?, ?> handler, ApiMetrics metrics, LogThrottle logThrottle) {
+    Route(Handler<?, ?> handler, Gatekeeper gatekeeper, ApiMetrics metrics, LogThrottle logThrottle) {
         this.api = handler.api();
         this.handler = (Handler<ApiMessage, ApiMessage>) handler;
+        this.access = this.handler.access();
+        this.gatekeeper = gatekeeper;
         this.metrics = metrics;
         this.logThrottle = logThrottle;
     }
@@ -61,7 +65,16 @@ public final class Route {
 
     /** Has the handler answer; whatever it throws comes back as a failed future. */
     CompletableFuture<ApiMessage> handle(RequestContext context, ApiMessage request) {
-        return handler.attempt(context, request);
+        return gatekeeper.pass(handler, access, context, request);
+    }
+
+    /** Whether this broker cannot authorize the request yet. */
+    boolean isTooEarly(RequestContext context) {
+        return gatekeeper.isTooEarly(access, context.principal());
+    }
+
+    boolean declaresAccess() {
+        return access.isDeclared();
     }
 
     /** The response to a request that failed: expected failures by their code, others with a trace in the log. */

@@ -1,8 +1,10 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -41,6 +43,16 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
     @Override
     public ApiKey api() {
         return handler.api();
+    }
+
+    @Override
+    public Access<Q, R> access() {
+        return handler.access();
+    }
+
+    @Override
+    public List<Change> changes(Q request, R response) {
+        return handler.changes(request, response);
     }
 
     @Override

@@ -1,0 +1,93 @@
+package io.flotilla.broker.request;
+
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Authorizer;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.audit.AuditEvent;
+import io.flotilla.broker.security.audit.AuditLog;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands between every request and its handler: enforces the handler's {@link Access} and writes the audit log. A forwarded request
+ * passes it on the broker that answers. Thread-safe.
+ */
+@NullMarked
+public final class Gatekeeper {
+    /** Allows everything and records nothing. */
+    public static final Gatekeeper OFF = new Gatekeeper(null, AuditLog.OFF);
+
+    private final @Nullable Authorizer authorizer;
+    private final AuditLog audit;
+    private final boolean audits;
+
+    /** Creates a gatekeeper; without an authorizer it allows everything. */
+    public Gatekeeper(@Nullable Authorizer authorizer, AuditLog audit) {
+        this.authorizer = authorizer;
+        this.audit = audit;
+        this.audits = !audit.equals(AuditLog.OFF);
+    }
+
+    /** Whether the request must wait for the ACLs to load. */
+    boolean isTooEarly(Access<?, ?> access, Principal principal) {
+        return authorizer != null && !authorizer.isLoaded() && !access.isOpen() && !authorizer.isSuperUser(principal);
+    }
+
+    /** Has the handler answer what the sender may ask. Never throws: failures come back in the future. */
+    <Q extends ApiMessage, R extends ApiMessage> CompletableFuture<R> pass(
+            Handler<Q, R> handler, Access<Q, R> access, RequestContext context, Q request) {
+        if (authorizer == null || authorizer.isSuperUser(context.principal())) {
+            return run(handler, context, request);
+        }
+        if (isTooEarly(access, context.principal())) {
+            // Only forwarded requests get here; their broker retries on this error.
+            return CompletableFuture.failedFuture(
+                    new ApiException(ErrorCode.NOT_CONTROLLER, "the metadata leader has not loaded the ACLs yet"));
+        }
+        RequestContext checked = context.with(new Permissions(
+                authorizer,
+                context.principal(),
+                context.clientAddress(),
+                (operation, type, name) ->
+                        audit.record(new AuditEvent.Denied(caller(handler, context), operation, type, name))));
+        try {
+            return access.enforce(handler, checked, request, allowed -> run(handler, checked, allowed));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private <Q extends ApiMessage, R extends ApiMessage> CompletableFuture<R> run(
+            Handler<Q, R> handler, RequestContext context, Q request) {
+        CompletableFuture<R> answer = handler.attempt(context, request);
+        if (!audits || handler.api() == ApiKey.PRODUCE || handler.api() == ApiKey.FETCH) {
+            return answer;
+        }
+        return answer.whenComplete((response, thrown) -> {
+            // A failure is recorded too: a change that timed out may still take effect.
+            R outcome = thrown == null ? response : failure(handler, context, request, thrown);
+            for (Change change : handler.changes(request, outcome)) {
+                audit.record(new AuditEvent.Changed(caller(handler, context), change));
+            }
+        });
+    }
+
+    private static <Q extends ApiMessage, R extends ApiMessage> R failure(
+            Handler<Q, R> handler, RequestContext context, Q request, Throwable thrown) {
+        ErrorCode error = Route.cause(thrown) instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR;
+        return handler.error(context, request, error, error.message());
+    }
+
+    private static AuditEvent.Caller caller(Handler<?, ?> handler, RequestContext context) {
+        return new AuditEvent.Caller(
+                context.principal(),
+                context.clientAddress(),
+                context.clientId(),
+                handler.api().title());
+    }
+}

@@ -1,0 +1,70 @@
+package io.flotilla.broker.security.acl;
+
+import io.flotilla.broker.security.Principal;
+import org.jspecify.annotations.Nullable;
+
+/** What the sender of one request may do. Thread-safe. */
+public final class Permissions {
+    /** For brokers, super users, and everyone while authorization is off. */
+    public static final Permissions ALL = new Permissions(null, Principal.BROKER, "", (operation, type, name) -> {});
+
+    /** Receives the denials of a request, on any thread. */
+    @FunctionalInterface
+    public interface Denials {
+        /** Records that the request lacked a right. */
+        void denied(Operation operation, ResourceType type, String name);
+    }
+
+    private final @Nullable Authorizer authorizer;
+    private final Principal principal;
+    private final String address;
+    private final Denials denials;
+
+    /** Creates the permissions of a principal at an IP address; a null authorizer allows everything. */
+    public Permissions(@Nullable Authorizer authorizer, Principal principal, String address, Denials denials) {
+        this.authorizer = authorizer;
+        this.principal = principal;
+        this.address = address;
+        this.denials = denials;
+    }
+
+    /** Checks a right that the client asked to use; a denial goes to the audit log. */
+    public boolean check(Operation operation, ResourceType type, String name) {
+        if (has(operation, type, name)) {
+            return true;
+        }
+        denials.denied(operation, type, name);
+        return false;
+    }
+
+    /** Checks a right on the cluster; a denial goes to the audit log. */
+    public boolean checkCluster(Operation operation) {
+        return check(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    }
+
+    /** Whether the sender has a right. Not audited: use it to filter listings and to try alternatives. */
+    public boolean has(Operation operation, ResourceType type, String name) {
+        return authorizer == null || authorizer.allows(principal, address, operation, type, name);
+    }
+
+    /** Whether the sender has a right on the cluster. Not audited. */
+    public boolean hasOnCluster(Operation operation) {
+        return has(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    }
+
+    /** Whether the sender has a right on at least one resource of a type. Not audited. */
+    public boolean hasOnAny(Operation operation, ResourceType type) {
+        return authorizer == null || authorizer.allowsAny(principal, address, operation, type);
+    }
+
+    /** The authorized operations on a resource, as the bit field of Kafka's responses (KIP-430). */
+    public int operations(ResourceType type, String name) {
+        int bits = 0;
+        for (Operation operation : type.operations()) {
+            if (has(operation, type, name)) {
+                bits |= 1 << operation.code();
+            }
+        }
+        return bits;
+    }
+}

@@ -1,0 +1,5 @@
+/** Who a connection belongs to. The packages below authenticate, authorize and audit. */
+@NullMarked
+package io.flotilla.broker.security;
+
+import org.jspecify.annotations.NullMarked;
