@@ -270,6 +270,7 @@ public final class BrokerProperties {
                             BROKER_RACK,
                             REPLICA_SELECTOR,
                             FEATURE_AUTO_UPGRADE)),
+            new Section("TLS", TlsProperties.ALL),
             new Section(
                     "Data directories and threads",
                     List.of(LOG_DIRS, LOG_DIR, NUM_NETWORK_THREADS, NUM_IO_THREADS, NUM_RECOVERY_THREADS)),
@@ -322,6 +323,8 @@ public final class BrokerProperties {
                             MAX_CONNECTIONS,
                             MAX_CONNECTIONS_PER_IP,
                             CONNECTIONS_MAX_IDLE_MS,
+                            ListenerProperties.AUTHENTICATION_TIMEOUT_MS,
+                            ListenerProperties.UNAUTHENTICATED_FRAME_BYTES,
                             SOCKET_SEND_BUFFER,
                             SOCKET_RECEIVE_BUFFER)),
             new Section(

@@ -5,6 +5,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class BrokerSettings {
+    /** The property behind a listener's prefix. Only SASL has properties for one mechanism. */
+    private static final Pattern PREFIXED = Pattern.compile(
+            "listener\\.name\\.[\\w-]+\\.(?:(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.(?=sasl|connections))?(.+)");
+
     private BrokerSettings() {}
 
     /** Returns the setting of this name, or null if neither Flotilla nor Kafka has it. */
@@ -23,6 +29,17 @@ public final class BrokerSettings {
             return own;
         }
         KafkaSettings.Row row = KafkaSettings.find(name);
+        Matcher prefixed = PREFIXED.matcher(name);
+        if (prefixed.matches()) {
+            String rest = prefixed.group(1);
+            Property<?> general = BrokerProperties.all().get(rest);
+            if (general != null && general.perListener()) {
+                return general.prefixed(name);
+            }
+            if (general == null && (rest.startsWith("ssl.") || rest.startsWith("sasl."))) {
+                row = KafkaSettings.find(rest);
+            }
+        }
         return row == null ? null : row.toProperty(name);
     }
 
@@ -31,8 +48,14 @@ public final class BrokerSettings {
         return Described.BY_NAME;
     }
 
-    /** Whether AlterConfigs accepts the setting: Flotilla or Kafka can change it while brokers run. */
+    /**
+     * Whether AlterConfigs accepts the setting: Flotilla or Kafka can change it while brokers run. It never accepts a listener's security
+     * settings, with which a client could make the broker open a file or URL, or store a secret in the metadata.
+     */
     public static boolean isAlterable(Property<?> property) {
+        if (property.perListener() || property.type() == ValueType.PASSWORD) {
+            return false;
+        }
         if (property.dynamic()) {
             return true;
         }

@@ -50,11 +50,15 @@ final class ConfigDraft {
     }
 
     void problem(Property<?> property, String what) {
-        Entry entry = entries.get(property.name());
+        problem(property.name(), what);
+    }
+
+    void problem(String name, String what) {
+        Entry entry = entries.get(name);
         if (entry != null) {
             problem(entry, what);
         } else {
-            problem(property.name() + " (default): " + what);
+            problem(name + " (default): " + what);
         }
     }
 

@@ -92,8 +92,9 @@ final class ConfigReader {
             draft.problems.add(entry.origin() + ": unknown property " + entry.name() + hint(entry.name()));
             return;
         }
-        // The message quotes the value, so Kafka's texts, which may be secrets, are left out.
-        if (BrokerProperties.all().containsKey(entry.name()) || NO_SECRETS.contains(property.type())) {
+        // The message quotes the value, so secrets and Kafka's texts, which may be secrets, are left out.
+        boolean own = BrokerProperties.all().containsKey(entry.name()) || property.perListener();
+        if (own ? property.type() != ValueType.PASSWORD : NO_SECRETS.contains(property.type())) {
             Optional<String> mistake = TypingMistakes.find(entry);
             if (mistake.isPresent()) {
                 draft.problem(entry, mistake.get());

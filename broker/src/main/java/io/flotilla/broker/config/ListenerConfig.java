@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * @param advertised where clients connect to it; never a wildcard if it serves clients
  * @param servesClients false for a controller listener
  * @param servesBrokers whether other brokers may connect and use the private APIs
+ * @param settings its TLS and SASL properties
  */
 @NullMarked
 public record ListenerConfig(
@@ -19,4 +20,5 @@ public record ListenerConfig(
         HostPort bind,
         HostPort advertised,
         boolean servesClients,
-        boolean servesBrokers) {}
+        boolean servesBrokers,
+        ListenerSettings settings) {}

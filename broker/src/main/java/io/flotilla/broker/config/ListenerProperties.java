@@ -63,6 +63,20 @@ public final class ListenerProperties {
                     "Without `controller.quorum.voters` it may name only this broker, which then forms a cluster of its own."
                             + " With `controller.quorum.voters` it is not used.");
 
+    public static final Property<Integer> UNAUTHENTICATED_FRAME_BYTES = Property.integer("sasl.server.max.receive.size")
+            .range(1024, Integer.MAX_VALUE)
+            .byDefault("524288")
+            .perListener()
+            .doc("The largest request that a connection may send before it has authenticated, in bytes.");
+
+    public static final Property<Integer> AUTHENTICATION_TIMEOUT_MS = Property.integer(
+                    "connection.authentication.timeout.ms")
+            .range(1, Integer.MAX_VALUE)
+            .byDefault("15000")
+            .perListener()
+            .doc("The broker closes a connection that has not finished its TLS handshake and login after this many"
+                    + " milliseconds.");
+
     private ListenerProperties() {}
 
     private static List<Endpoint> endpoints(String text) {

@@ -13,6 +13,7 @@ import io.flotilla.wire.frame.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -57,6 +58,11 @@ final class ListenerResolver {
                         .findFirst()
                         .orElseThrow());
         checkVoters(listeners);
+        checkPrefixes();
+        all.stream()
+                .filter(listener -> listener.protocol() == SecurityProtocol.SSL)
+                .forEach(listener -> draft.problem(
+                        LISTENERS, "listener " + listener.name() + " uses SSL, but TLS is not supported yet"));
         return listeners;
     }
 
@@ -91,7 +97,12 @@ final class ListenerResolver {
         boolean servesBrokers = controller
                 || name.equals(interBroker)
                 || (voterAddress != null && reaches(voterAddress, bind, address));
-        return new ListenerConfig(name, protocol(name), bind, address, !controller, servesBrokers);
+        ListenerSettings settings = settings(name);
+        return new ListenerConfig(name, settings.protocol(), bind, address, !controller, servesBrokers, settings);
+    }
+
+    private ListenerSettings settings(String name) {
+        return new ListenerSettings(name, protocol(name), draft.values);
     }
 
     private HostPort advertisedToClients(Endpoint endpoint) {
@@ -125,11 +136,9 @@ final class ListenerResolver {
             draft.problem(
                     LISTENERS,
                     "listener " + name + " has no security protocol; add " + name + ":PLAINTEXT to " + PROTOCOL_MAP);
-        } else if (protocol != null && protocol != SecurityProtocol.PLAINTEXT) {
-            draft.problem(
-                    LISTENERS,
-                    "listener " + name + " uses " + protocol
-                            + ", but TLS and SASL are not supported yet; only PLAINTEXT listeners work");
+        }
+        if (protocol != null && protocol.usesSasl()) {
+            draft.problem(LISTENERS, "listener " + name + " uses " + protocol + ", but SASL is not supported yet");
         }
         return protocol == null ? SecurityProtocol.PLAINTEXT : protocol;
     }
@@ -143,6 +152,23 @@ final class ListenerResolver {
         // A broker that does not vote binds no controller listener, but Kafka would connect with that listener's
         // protocol.
         controllerNames.stream().filter(name -> find(bound, name).isEmpty()).forEach(this::protocol);
+    }
+
+    /** A security setting under a misspelled prefix would leave its listener less protected than the user believes. */
+    private void checkPrefixes() {
+        List<String> known = Stream.of(
+                        bound.stream().map(Endpoint::listener),
+                        controllerNames.stream(),
+                        draft.get(PROTOCOL_MAP).keySet().stream())
+                .flatMap(names -> names.map(name -> name.toLowerCase(Locale.ROOT)))
+                .distinct()
+                .toList();
+        for (String key : draft.entries.keySet()) {
+            if (key.startsWith(ListenerSettings.PREFIX)
+                    && known.stream().noneMatch(name -> key.startsWith(ListenerSettings.PREFIX + name + "."))) {
+                draft.problem(key, "names no listener; after listener.name must come " + String.join(" or ", known));
+            }
+        }
     }
 
     private void checkPorts() {

@@ -30,6 +30,7 @@ public final class Property<T> {
     private final T defaultValue;
     private final boolean required;
     private final boolean dynamic;
+    private final boolean perListener;
     private final String doc;
 
     private Property(Draft<T> draft, String doc) {
@@ -39,6 +40,7 @@ public final class Property<T> {
         this.allowed = draft.allowed;
         this.required = draft.required;
         this.dynamic = draft.dynamic;
+        this.perListener = draft.perListener;
         this.doc = doc;
         this.defaultText = draft.defaultText;
         this.defaultValue = defaultText == null ? null : parse(defaultText);
@@ -75,6 +77,16 @@ public final class Property<T> {
     /** True when the property can be changed while brokers run, for the whole cluster or for one broker. */
     public boolean dynamic() {
         return dynamic;
+    }
+
+    /** True when a listener may have its own value. Such a property never changes while brokers run. */
+    public boolean perListener() {
+        return perListener;
+    }
+
+    /** This property under a listener's prefix, where it has no default. */
+    Property<T> prefixed(String fullName) {
+        return new Draft<>(fullName, type, allowed, parser).perListener().doc(doc);
     }
 
     public String doc() {
@@ -131,6 +143,11 @@ public final class Property<T> {
             }
             return text;
         });
+    }
+
+    /** A password or key, which is never described or quoted. An empty value means the same as no line. */
+    public static Draft<Secret> secret(String name) {
+        return parsed(name, ValueType.PASSWORD, "any text", Secret::new).emptyIsUnset();
     }
 
     /** One of some words. */
@@ -190,6 +207,7 @@ public final class Property<T> {
         private String defaultText;
         private boolean required;
         private boolean dynamic;
+        private boolean perListener;
         private long minimum;
 
         private Draft(String name, ValueType type, String allowed, Function<String, T> parser) {
@@ -259,6 +277,12 @@ public final class Property<T> {
         /** Can be changed while brokers run. */
         public Draft<T> changeable() {
             dynamic = true;
+            return this;
+        }
+
+        /** May also be set as {@code listener.name.NAME.property}; see {@link ListenerSettings}. */
+        public Draft<T> perListener() {
+            perListener = true;
             return this;
         }
 

@@ -4,6 +4,8 @@ import io.flotilla.broker.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.security.cert.X509Certificate;
+import org.jspecify.annotations.Nullable;
 
 /** One open connection. Every method may be called from any thread; handler calls come on {@link #loop()}. */
 public interface Connection {
@@ -49,6 +51,17 @@ public interface Connection {
      * no limit.
      */
     default void setMaxFrameBytes(int bytes) {}
+
+    /**
+     * The other end has proved who it is: lifts the small frame limit, the deadline and the memory budget that apply until then. To be
+     * called on the loop; further calls do nothing.
+     */
+    default void authenticated() {}
+
+    /** The certificate that the other end presented and TLS verified; null without TLS, or if a client sent none. */
+    default @Nullable X509Certificate peerCertificate() {
+        return null;
+    }
 
     /** Closes after what is queued has been written, or could not be for a few seconds. No frame is delivered any more. */
     void close();

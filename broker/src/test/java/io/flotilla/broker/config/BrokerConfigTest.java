@@ -69,7 +69,7 @@ class BrokerConfigTest {
             log.message.timestamp.type| CreationTime             | must be CreateTime
             process.roles             | controller               | there are no separate controllers
             log.dir                   | ''                       | must not be empty
-            listeners                 | SSL://127.0.0.1:9092     | TLS and SASL are not supported yet
+            listeners                 | SSL://127.0.0.1:9092     | listener SSL uses SSL
             listeners                 | PLAINTEXT://127.0.0.1    | has no port
             listeners                 | PLAINTEXT://::1:9092     | write an IPv6 address in [brackets]
             listeners                 | PLAINTEXT://h:70000      | '70000' is not a port

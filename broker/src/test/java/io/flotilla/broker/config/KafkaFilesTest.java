@@ -64,7 +64,8 @@ class KafkaFilesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "ssl.keystore.password", "ssl.client.auth", "sasl.enabled.mechanisms", "security.inter.broker.protocol",
+                "ssl.provider", "listener.name.ssl.ssl.engine.factory.class", "sasl.enabled.mechanisms",
+                        "security.inter.broker.protocol",
                 "listener.name.sasl_ssl.plain.sasl.jaas.config", "authorizer.class.name", "super.users",
                         "create.topic.policy.class.name",
                 "metric.reporters", "config.providers.file.class", "confluent.authorizer.access.rule.providers"
@@ -105,7 +106,7 @@ class KafkaFilesTest {
             listeners=PLAINTEXT://:1 advertised.listeners=PLAINTEXT://a:1 controller.quorum.bootstrap.servers=b:1 | set controller.quorum.voters
             listeners=PLAINTXT://a:1                                           | add PLAINTXT:PLAINTEXT to
             listeners=A://a:1 listener.security.protocol.map=A:SASL_PLAINTEXT  | listener A uses SASL_PLAINTEXT
-            controller.listener.names=C listener.security.protocol.map=C:SSL   | listener C uses SSL
+            listener.name.SSL.ssl.client.auth=required                         | names no listener
             listener.security.protocol.map=A:TLS                               | 'TLS' is not a security protocol
             advertised.listeners=OUTSIDE://a:1                                 | OUTSIDE is not in listeners
             inter.broker.listener.name=INSIDE                                  | INSIDE is not in listeners

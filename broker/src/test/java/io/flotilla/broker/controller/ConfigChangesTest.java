@@ -130,7 +130,9 @@ class ConfigChangesTest {
         assertThat(change(BROKER, "", op(APPEND, "metric.reporters", "com.example.Reporter")))
                 .isEqualTo(INVALID_CONFIG);
         assertThat(change(BROKER, "1", op(SET, "listener.name.external.ssl.keystore.password", "x")))
-                .isEqualTo(INVALID_CONFIG);
+                .isEqualTo(INVALID_REQUEST);
+        assertThat(change(BROKER, "", op(SET, "ssl.truststore.location", "other.pem")))
+                .isEqualTo(INVALID_REQUEST);
     }
 
     @Test

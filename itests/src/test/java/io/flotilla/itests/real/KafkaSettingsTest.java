@@ -51,8 +51,9 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void alterConfigsAcceptsWhatKafkaCanChangeExceptListeners() {
+    void alterConfigsAcceptsWhatKafkaCanChangeExceptListenersAndTheirSecurity() {
         assertThat(DynamicBrokerConfig.ALL_DYNAMIC_CONFIGS)
+                .filteredOn(name -> !name.matches("(ssl|sasl)\\..*"))
                 .filteredOn(name -> !BrokerSettings.isAlterable(BrokerSettings.find(name)))
                 .containsExactlyInAnyOrder("listeners", "listener.security.protocol.map");
     }
@@ -75,7 +76,8 @@ class KafkaSettingsTest {
         assertThat(BROKER)
                 .filteredOn(key -> unsafeTypes.contains(key.type)
                         || key.name.matches("(ssl|sasl|security)\\..*|.*\\.class\\.(name|path)"))
-                .hasSizeGreaterThan(50)
+                .filteredOn(key -> !BrokerProperties.all().containsKey(key.name))
+                .hasSizeGreaterThan(20)
                 .allSatisfy(key -> assertThatThrownBy(
                                 () -> BrokerSettings.find(key.name).parse("1"), key.name)
                         .hasMessageContaining("unsafe"));

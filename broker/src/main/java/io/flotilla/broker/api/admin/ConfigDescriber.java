@@ -54,19 +54,28 @@ final class ConfigDescriber {
     }
 
     private Config entry(Property<?> property, Setting effective, List<Setting> all, boolean readOnly) {
+        boolean secret = property.type() == ValueType.PASSWORD;
         return Config.builder()
                 .name(property.name())
-                .value(effective.value())
+                .value(secret ? null : effective.value())
                 .readOnly(readOnly)
-                .isSensitive(property.type() == ValueType.PASSWORD)
+                .isSensitive(secret)
                 .configSource(effective.source().code())
-                .synonyms(synonyms ? all.stream().map(ConfigDescriber::synonym).toList() : List.of())
+                .synonyms(
+                        synonyms
+                                ? all.stream()
+                                        .map(setting -> synonym(setting, secret))
+                                        .toList()
+                                : List.of())
                 .configType(property.type().code())
                 .documentation(documentation ? property.doc() : null)
                 .build();
     }
 
-    private static Synonym synonym(Setting setting) {
-        return new Synonym(setting.name(), setting.value(), setting.source().code());
+    private static Synonym synonym(Setting setting, boolean secret) {
+        return new Synonym(
+                setting.name(),
+                secret ? null : setting.value(),
+                setting.source().code());
     }
 }

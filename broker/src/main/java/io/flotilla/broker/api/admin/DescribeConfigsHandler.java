@@ -105,6 +105,9 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
             image.brokerConfigs(config.nodeId())
                     .keySet()
                     .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
+            config.explicit().keySet().stream()
+                    .filter(name -> name.startsWith("listener.name."))
+                    .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
             properties.forEach((name, property) -> {
                 if (wanted.test(name)) {
                     configs.add(describer.broker(property));

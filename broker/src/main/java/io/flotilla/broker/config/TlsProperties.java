@@ -1,0 +1,194 @@
+package io.flotilla.broker.config;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/** The properties of TLS. Read them through {@link ListenerSettings}. */
+@NullMarked
+public final class TlsProperties {
+    private static final List<String> VERSIONS = List.of("TLSv1.2", "TLSv1.3");
+    private static final List<String> OBSOLETE_VERSIONS = List.of("TLSv1", "TLSv1.1");
+
+    /** Whether a listener asks clients for a certificate. */
+    public enum ClientAuth {
+        NONE,
+        REQUESTED,
+        REQUIRED
+    }
+
+    public static final Property<String> KEYSTORE_LOCATION = file("ssl.keystore.location")
+            .doc("The file with the broker's certificate chain and private key: PEM, PKCS12 or JKS.");
+
+    public static final Property<String> KEYSTORE_TYPE = storeType("ssl.keystore.type");
+
+    public static final Property<Secret> KEYSTORE_PASSWORD =
+            Property.secret("ssl.keystore.password").perListener().doc("The password of a PKCS12 or JKS key store.");
+
+    public static final Property<Secret> KEY_PASSWORD = Property.secret("ssl.key.password")
+            .perListener()
+            .doc("The password of an encrypted private key. Unset: `ssl.keystore.password`.");
+
+    public static final Property<String> KEY_LOCATION = file("ssl.key.location")
+            .doc("A PEM file with the private key, if `ssl.keystore.location` holds only the certificate chain.");
+
+    public static final Property<Secret> KEYSTORE_KEY =
+            Property.secret("ssl.keystore.key").perListener().doc("The private key as PEM text, instead of a file.");
+
+    public static final Property<Secret> KEYSTORE_CHAIN = Property.secret("ssl.keystore.certificate.chain")
+            .perListener()
+            .doc("The certificate chain as PEM text, the broker's own certificate first, instead of a file.");
+
+    public static final Property<String> TRUSTSTORE_LOCATION = file("ssl.truststore.location")
+            .doc("The file with the authorities that sign the certificates of clients and other brokers: PEM, PKCS12 or"
+                    + " JKS. Unset: the JDK's public authorities.");
+
+    public static final Property<String> TRUSTSTORE_TYPE = storeType("ssl.truststore.type");
+
+    public static final Property<Secret> TRUSTSTORE_PASSWORD = Property.secret("ssl.truststore.password")
+            .perListener()
+            .doc("The password of a PKCS12 or JKS trust store.");
+
+    public static final Property<Secret> TRUSTSTORE_CERTIFICATES = Property.secret("ssl.truststore.certificates")
+            .perListener()
+            .doc("The trusted authorities as PEM text, instead of a file.");
+
+    public static final Property<ClientAuth> CLIENT_AUTH = Property.parsed(
+                    "ssl.client.auth", ValueType.STRING, "none or requested or required", TlsProperties::clientAuth)
+            .byDefault("none")
+            .perListener()
+            .doc("Whether clients present a certificate. A SASL_SSL listener uses only its own"
+                    + " `listener.name.NAME.ssl.client.auth`.");
+
+    public static final Property<PrincipalMappingRules> PRINCIPAL_MAPPING_RULES = Property.parsed(
+                    "ssl.principal.mapping.rules",
+                    ValueType.STRING,
+                    "DEFAULT or RULE:pattern/replacement/ with an optional L or U, comma-separated",
+                    PrincipalMappingRules::parse)
+            .emptyIsUnset()
+            .byDefault("DEFAULT")
+            .perListener()
+            .doc(
+                    "Turns the subject of a certificate into a user name. The first rule that matches applies; DEFAULT keeps"
+                            + " the whole subject.");
+
+    public static final Property<List<String>> ENABLED_PROTOCOLS = Property.parsed(
+                    "ssl.enabled.protocols", ValueType.LIST, "TLSv1.2, TLSv1.3 or both", TlsProperties::versions)
+            .emptyIsUnset()
+            .byDefault("TLSv1.2,TLSv1.3")
+            .perListener()
+            .doc("The versions of TLS that the broker speaks. It skips TLSv1 and TLSv1.1 in this list.");
+
+    public static final Property<String> PROTOCOL = Property.oneOf("ssl.protocol", "TLS", "TLSv1.2", "TLSv1.3")
+            .byDefault("TLSv1.3")
+            .perListener()
+            .doc(Property.NO_EFFECT + "ssl.enabled.protocols chooses the versions of TLS.");
+
+    public static final Property<List<String>> CIPHER_SUITES = Property.parsed(
+                    "ssl.cipher.suites", ValueType.LIST, "standard names of cipher suites", Parsers::items)
+            .emptyIsUnset()
+            .perListener()
+            .doc(
+                    "The cipher suites that the broker accepts. Unset: AES-GCM and ChaCha20-Poly1305 with forward secrecy.");
+
+    public static final Property<Boolean> VERIFY_HOST_NAMES = Property.parsed(
+                    "ssl.endpoint.identification.algorithm",
+                    ValueType.STRING,
+                    "https, or empty",
+                    TlsProperties::verifiesHostNames)
+            .byDefault("https")
+            .perListener()
+            .doc(
+                    "With https, the certificate of another broker must name the host at which this broker connects to it.");
+
+    public static final Property<Long> RELOAD_INTERVAL_MS = Property.longInteger("ssl.reload.interval.ms")
+            .range(10, Integer.MAX_VALUE)
+            .byDefault("5000")
+            .doc("How often the broker checks its certificate and key files for changes, in milliseconds.");
+
+    static final List<Property<?>> ALL = List.of(
+            KEYSTORE_LOCATION,
+            KEYSTORE_TYPE,
+            KEYSTORE_PASSWORD,
+            KEY_PASSWORD,
+            KEY_LOCATION,
+            KEYSTORE_KEY,
+            KEYSTORE_CHAIN,
+            TRUSTSTORE_LOCATION,
+            TRUSTSTORE_TYPE,
+            TRUSTSTORE_PASSWORD,
+            TRUSTSTORE_CERTIFICATES,
+            CLIENT_AUTH,
+            PRINCIPAL_MAPPING_RULES,
+            ENABLED_PROTOCOLS,
+            PROTOCOL,
+            CIPHER_SUITES,
+            VERIFY_HOST_NAMES,
+            RELOAD_INTERVAL_MS);
+
+    private TlsProperties() {}
+
+    /** Reports a TLS listener whose key or certificates are missing or given twice. The files are read later. */
+    static void check(ConfigDraft draft, ListenerSettings listener) {
+        exclusive(draft, listener, KEYSTORE_CHAIN, KEYSTORE_LOCATION);
+        exclusive(draft, listener, KEYSTORE_KEY, KEY_LOCATION);
+        exclusive(draft, listener, TRUSTSTORE_CERTIFICATES, TRUSTSTORE_LOCATION);
+        if (listener.get(KEYSTORE_LOCATION) == null && listener.get(KEYSTORE_CHAIN) == null) {
+            draft.problem(
+                    "listener " + listener.name() + " uses " + listener.protocol() + " and needs a certificate; set "
+                            + KEYSTORE_LOCATION + ", or " + KEYSTORE_CHAIN + " and " + KEYSTORE_KEY);
+        }
+    }
+
+    private static void exclusive(ConfigDraft draft, ListenerSettings listener, Property<?> text, Property<?> file) {
+        if (listener.get(text) != null && listener.get(file) != null) {
+            draft.problem(listener.key(text), listener.key(file) + " is set too; remove one of them");
+        }
+    }
+
+    private static Property.Draft<String> file(String name) {
+        return Property.parsed(name, ValueType.STRING, "a file name", Parsers::directory)
+                .emptyIsUnset()
+                .perListener();
+    }
+
+    private static Property<String> storeType(String name) {
+        return Property.parsed(name, ValueType.STRING, "PEM or PKCS12 or JKS", text -> {
+                    String type = text.toUpperCase(Locale.ROOT);
+                    if (!List.of("PEM", "PKCS12", "JKS").contains(type)) {
+                        throw new IllegalArgumentException(
+                                "'" + text + "' is not allowed; must be PEM or PKCS12 or JKS");
+                    }
+                    return type;
+                })
+                .byDefault("JKS")
+                .perListener()
+                .doc("Need not be set: the broker recognizes all three formats by their content.");
+    }
+
+    private static ClientAuth clientAuth(String text) {
+        try {
+            return ClientAuth.valueOf(text.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not allowed; must be none or requested or required", e);
+        }
+    }
+
+    private static List<String> versions(String text) {
+        List<String> versions = Parsers.items(text).stream()
+                .filter(version -> !OBSOLETE_VERSIONS.contains(version))
+                .toList();
+        if (versions.isEmpty() || !VERSIONS.containsAll(versions)) {
+            throw new IllegalArgumentException("'" + text + "' is not allowed; must be TLSv1.2, TLSv1.3 or both");
+        }
+        return versions;
+    }
+
+    private static boolean verifiesHostNames(String text) {
+        if (!text.isEmpty() && !text.equalsIgnoreCase("https")) {
+            throw new IllegalArgumentException("'" + text + "' is not allowed; must be https, or empty");
+        }
+        return !text.isEmpty();
+    }
+}
