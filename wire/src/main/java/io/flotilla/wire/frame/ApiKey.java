@@ -6,6 +6,7 @@ import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.Api;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
@@ -26,6 +27,7 @@ import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
+import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
 import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.FetchRequest;
@@ -57,6 +59,7 @@ import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
@@ -102,6 +105,7 @@ public enum ApiKey {
     ALTER_CONFIGS(AlterConfigsRequest.API),
     ALTER_REPLICA_LOG_DIRS(AlterReplicaLogDirsRequest.API),
     DESCRIBE_LOG_DIRS(DescribeLogDirsRequest.API),
+    SASL_AUTHENTICATE(SaslAuthenticateRequest.API),
     CREATE_PARTITIONS(CreatePartitionsRequest.API),
     DELETE_GROUPS(DeleteGroupsRequest.API),
     ELECT_LEADERS(ElectLeadersRequest.API),
@@ -109,6 +113,8 @@ public enum ApiKey {
     ALTER_PARTITION_REASSIGNMENTS(AlterPartitionReassignmentsRequest.API),
     LIST_PARTITION_REASSIGNMENTS(ListPartitionReassignmentsRequest.API),
     OFFSET_DELETE(OffsetDeleteRequest.API),
+    DESCRIBE_USER_SCRAM_CREDENTIALS(DescribeUserScramCredentialsRequest.API),
+    ALTER_USER_SCRAM_CREDENTIALS(AlterUserScramCredentialsRequest.API),
     DESCRIBE_QUORUM(DescribeQuorumRequest.API),
     UPDATE_FEATURES(UpdateFeaturesRequest.API),
     DESCRIBE_CLUSTER(DescribeClusterRequest.API),

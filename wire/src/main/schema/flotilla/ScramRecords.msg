@@ -1,0 +1,19 @@
+# Records of the cluster metadata log that hold SCRAM credentials. Since format version 2.
+
+# A user's credential for one mechanism; replaces the earlier one.
+data ClusterScramCredentialRecord versions 0 flexible 0+
+  name          string
+  mechanism     int8       # 1 SCRAM-SHA-256, 2 SCRAM-SHA-512
+  iterations    int32
+  salt          bytes
+  storedKey     bytes
+  serverKey     bytes
+
+# A credential that was deleted.
+data ClusterScramRemovalRecord versions 0 flexible 0+
+  name          string
+  mechanism     int8
+
+# Written once, before the cluster's first credential. From this key, all brokers derive the same salts for unknown users.
+data ClusterScramKeyRecord versions 0 flexible 0+
+  key           bytes

@@ -1,0 +1,20 @@
+# Creates, replaces and deletes SCRAM credentials (KIP-554). The client salts the password.
+api 51 AlterUserScramCredentials versions 0 flexible 0+
+
+request
+  deletions         []Deletion
+    name            string
+    mechanism       int8       # 1 SCRAM-SHA-256, 2 SCRAM-SHA-512
+  upsertions        []Upsertion
+    name            string
+    mechanism       int8
+    iterations      int32
+    salt            bytes
+    saltedPassword  bytes
+
+response
+  throttleTimeMs    int32
+  results           []Result
+    user            string
+    errorCode       int16
+    errorMessage    string?
