@@ -53,3 +53,7 @@ response
       matchIndex     int64
       nextIndex      int64
       inflightBytes  int64
+    txnProducerId    int64    = -1 tag 1   # of the open transaction that holds the last stable offset
+    txnProducerEpoch int16    = -1 tag 2
+    txnFirstOffset   int64    = -1 tag 3
+    txnAgeMs         int64    = -1 tag 4

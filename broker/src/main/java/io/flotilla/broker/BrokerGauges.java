@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metrics.Gauge;
@@ -42,6 +43,29 @@ final class BrokerGauges {
                         "flotilla_metadata_offset",
                         "Offset of the last record of cluster metadata this broker has applied")
                 .follow(() -> metadata.image().offset());
+    }
+
+    static void followTransactions(Metrics metrics, Replicas replicas, Clock clock) {
+        metrics.gauge("flotilla_transactions_open", "Open transactions in partitions led here, counted per partition")
+                .follow(() -> replicas.all().stream()
+                        .filter(Replica::isLeading)
+                        .mapToLong(Replica::openTransactions)
+                        .sum());
+        metrics.gauge("flotilla_transaction_oldest_age_seconds", "Age of the oldest transaction in partitions led here")
+                .follow(() -> {
+                    long nowMs = clock.millis();
+                    long oldestMs = replicas.all().stream()
+                            .filter(Replica::isLeading)
+                            .mapToLong(Replica::oldestTransactionMs)
+                            .reduce(nowMs, Math::min);
+                    return (nowMs - oldestMs) / 1_000;
+                });
+        metrics.gauge(
+                        "flotilla_last_stable_offset_lag",
+                        "Largest gap between a replica's last stable offset and high watermark")
+                .follow(() -> replicas.all().stream()
+                        .mapToLong(replica -> replica.highWatermark() - replica.lastStableOffset())
+                        .reduce(0, Math::max));
     }
 
     private static void count(Gauge gauge, Replicas replicas, Predicate<Replica> what) {

@@ -27,6 +27,8 @@ final class ReplicaComponent implements Component {
         this.parts = parts;
         this.replicas = parts.replicas();
         BrokerGauges.follow(parts.metrics(), replicas, parts.metadata());
+        BrokerGauges.followTransactions(
+                parts.metrics(), replicas, parts.environment().clock());
     }
 
     @Override
@@ -35,7 +37,12 @@ final class ReplicaComponent implements Component {
                 new ReadCommittedHandler(replicas),
                 new RangeChecksumHandler(
                         replicas, parts.environment().scheduler().blocking()),
-                new DescribeReplicasHandler(parts.config().nodeId(), parts.metadata(), replicas, parts.shards()),
+                new DescribeReplicasHandler(
+                        parts.config().nodeId(),
+                        parts.metadata(),
+                        replicas,
+                        parts.shards(),
+                        parts.environment().clock()),
                 new ForceReplicaHandler(
                         replicas, parts.metadata()::image, parts.environment().clock(), parts.peerLinks()::callers));
     }

@@ -100,6 +100,26 @@ class ExplainTest {
     }
 
     @Test
+    void aTransactionHoldsTheLastStableOffset() throws IOException {
+        now.with(
+                        1,
+                        leading(
+                                        1,
+                                        3,
+                                        101,
+                                        follower(2, ReplicationState.REPLICATE, 101),
+                                        follower(3, ReplicationState.REPLICATE, 101))
+                                .lastStableOffset(40)
+                                .txnProducerId(7)
+                                .txnProducerEpoch((short) 2)
+                                .txnFirstOffset(40)
+                                .txnAgeMs(75_000))
+                .with(2, open(3, 1, 101))
+                .with(3, open(3, 1, 101));
+        assertGolden(text());
+    }
+
+    @Test
     void theMajorityIsGone() throws IOException {
         now.unreachable(1).with(2, open(3, -1, 101)).unreachable(3);
         assertGolden(text());

@@ -135,16 +135,31 @@ final class ProgressFindings {
         return String.join("; ", learners);
     }
 
+    private static String transaction(Replica replica) {
+        return replica.txnProducerId() < 0
+                ? " Its marker is written and waits to be committed."
+                : " Producer id %d, epoch %d, opened it at offset %d, %d s ago."
+                        .formatted(
+                                replica.txnProducerId(),
+                                replica.txnProducerEpoch(),
+                                replica.txnFirstOffset(),
+                                replica.txnAgeMs() / 1000);
+    }
+
     private void stableOffset() {
         Replica authority = now.authority();
         if (authority != null && authority.lastStableOffset() < authority.highWatermark()) {
-            findings.add(new Finding(
-                    "An open transaction holds the last stable offset at %d, %d below the high watermark: consumers with"
-                                    .formatted(
-                                            authority.lastStableOffset(),
-                                            authority.highWatermark() - authority.lastStableOffset())
-                            + " isolation.level=read_committed see nothing after it.",
-                    "kafka-transactions.sh find-hanging shows which one"));
+            findings.add(
+                    new Finding(
+                            "An open transaction holds the last stable offset at %d, %d below the high watermark: consumers with"
+                                            .formatted(
+                                                    authority.lastStableOffset(),
+                                                    authority.highWatermark() - authority.lastStableOffset())
+                                    + " isolation.level=read_committed see nothing after it." + transaction(authority),
+                            authority.txnProducerId() < 0
+                                    ? null
+                                    : "it ends when its producer commits, aborts or times out. `flotilla transaction list` shows the"
+                                            + " transactional id of this producer id, and `flotilla transaction abort` ends it now"));
         } else if (authority != null && verdict != Verdict.COMMITTING) {
             findings.add(new Finding(
                     "The last stable offset is the high watermark, %d; it rises when that does, no transaction holds it."

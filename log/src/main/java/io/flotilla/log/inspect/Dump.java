@@ -2,6 +2,7 @@ package io.flotilla.log.inspect;
 
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.IndexFiles;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.meta.HardStateJournal;
@@ -10,6 +11,8 @@ import io.flotilla.log.meta.JournalContent;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.Configuration;
+import io.flotilla.log.producer.OpenTransaction;
+import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.Quarantine;
@@ -22,6 +25,7 @@ import io.flotilla.wire.record.RaftEntryBatch;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
 import io.flotilla.wire.record.TimestampType;
+import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -140,7 +144,7 @@ public final class Dump {
                 out.accept(place(walk, raftEntry(batch)));
             } else {
                 out.accept(place(walk, records(batch)));
-                if (records) {
+                if (records && !batch.isControl()) {
                     Records.forEach(batch, MOST_DECOMPRESSED_BYTES, record -> out.accept(RecordFacts.of(record)));
                 }
             }
@@ -194,6 +198,11 @@ public final class Dump {
                     .with("producerEpoch", batch.producerEpoch())
                     .with("baseSequence", batch.baseSequence())
                     .with("lastSequence", batch.lastSequence());
+        }
+        if (TransactionMarker.is(batch)) {
+            TransactionMarker marker = TransactionMarker.parse(batch);
+            fact.with("marker", marker.commit() ? "COMMIT" : "ABORT")
+                    .with("coordinatorEpoch", marker.coordinatorEpoch());
         }
         return fact;
     }
@@ -275,6 +284,22 @@ public final class Dump {
                         .with("producerEpoch", producer.epoch())
                         .with("lastSequence", producer.lastSequence())
                         .withTime("lastTimestamp", producer.lastTimestamp())));
+        transactions(snapshot.producers());
+    }
+
+    private void transactions(ProducerState producers) {
+        for (OpenTransaction open : producers.openTransactions()) {
+            out.accept(new Fact("open-transaction")
+                    .with("producerId", open.producerId())
+                    .with("firstOffset", open.firstOffset())
+                    .withTime("started", open.startedMs()));
+        }
+        for (AbortedTransaction aborted : producers.transactions().aborted(0, Long.MAX_VALUE)) {
+            out.accept(new Fact("aborted-transaction")
+                    .with("producerId", aborted.producerId())
+                    .with("firstOffset", aborted.firstOffset())
+                    .with("markerOffset", aborted.markerOffset()));
+        }
     }
 
     private void journal(Path file) throws IOException {

@@ -157,7 +157,7 @@ public final class ProducerState {
     }
 
     /** A producer, new or known, that is now the one seen last. */
-    private Producer seen(long producerId, long nowMs) {
+    Producer seen(long producerId, long nowMs) {
         Producer producer = producers.get(producerId);
         if (producer == null) {
             producer = new Producer(producerId);
@@ -246,7 +246,7 @@ public final class ProducerState {
      * records are known to come before it int32.
      */
     public void writeTo(ByteBuf out, long upToIndex) {
-        writeProducers(out, upToIndex, false);
+        ProducerCodec.write(out, oldest, upToIndex, false);
     }
 
     /** Whether {@link #writeTo} would lose markers or transactions. */
@@ -266,31 +266,8 @@ public final class ProducerState {
      * @param endOffset the offset after that index
      */
     public void writeWithTransactions(ByteBuf out, long upToIndex, long endOffset) {
-        writeProducers(out, upToIndex, true);
+        ProducerCodec.write(out, oldest, upToIndex, true);
         transactions.writeTo(out, endOffset);
-    }
-
-    private void writeProducers(ByteBuf out, long upToIndex, boolean withMarkers) {
-        out.writeByte(0);
-        int countAt = out.writerIndex();
-        int count = 0;
-        out.writeInt(0);
-        for (Producer producer = oldest; producer != null; producer = producer.newer) {
-            List<ProducedBatch> batches = producer.remembered(upToIndex);
-            ProducedMarker marker = withMarkers ? producer.markerUpTo(upToIndex) : null;
-            if (!batches.isEmpty() || marker != null) {
-                count++;
-                out.writeLong(producer.id).writeLong(producer.lastSeenMs).writeByte(batches.size());
-                batches.forEach(batch -> write(out, batch));
-                if (withMarkers) {
-                    out.writeBoolean(marker != null);
-                }
-                if (marker != null) {
-                    marker.writeTo(out);
-                }
-            }
-        }
-        out.setInt(countAt, count);
     }
 
     /**
@@ -299,50 +276,14 @@ public final class ProducerState {
      * @param before it says of each batch how many records are known to come before it
      */
     public static ProducerState readFrom(ByteBuf in, boolean before) {
-        return readProducers(in, before, false);
+        return ProducerCodec.read(in, before, false);
     }
 
     /** Reads what {@link #writeWithTransactions} wrote. */
     public static ProducerState readWithTransactions(ByteBuf in) {
-        ProducerState state = readProducers(in, true, true);
+        ProducerState state = ProducerCodec.read(in, true, true);
         state.transactions.readFrom(in);
         return state;
-    }
-
-    private static ProducerState readProducers(ByteBuf in, boolean before, boolean withMarkers) {
-        ProducerState state = new ProducerState();
-        in.skipBytes(1);
-        int count = in.readInt();
-        for (int i = 0; i < count; i++) {
-            long id = in.readLong();
-            long lastSeenMs = in.readLong();
-            Producer producer = state.seen(id, lastSeenMs);
-            int batches = in.readByte();
-            for (int j = 0; j < batches; j++) {
-                producer.add(readBatch(in, before), Long.MAX_VALUE);
-            }
-            if (withMarkers && in.readBoolean()) {
-                producer.add(ProducedMarker.readFrom(in), Long.MAX_VALUE);
-            }
-        }
-        return state;
-    }
-
-    private static void write(ByteBuf out, ProducedBatch batch) {
-        out.writeLong(batch.index()).writeShort(batch.epoch());
-        out.writeInt(batch.firstSequence()).writeInt(batch.lastSequence());
-        out.writeLong(batch.baseOffset()).writeLong(batch.timestamp()).writeInt(batch.before());
-    }
-
-    private static ProducedBatch readBatch(ByteBuf in, boolean before) {
-        return new ProducedBatch(
-                in.readLong(),
-                in.readShort(),
-                in.readInt(),
-                in.readInt(),
-                in.readLong(),
-                in.readLong(),
-                before ? in.readInt() : 0);
     }
 
     private void remove(Producer producer) {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.internal;
 
 import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.membership.Membership;
 import io.flotilla.broker.metadata.Assignment;
@@ -39,12 +40,14 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     private final MetadataCache metadata;
     private final Replicas replicas;
     private final Shards shards;
+    private final Clock clock;
 
-    public DescribeReplicasHandler(int nodeId, MetadataCache metadata, Replicas replicas, Shards shards) {
+    public DescribeReplicasHandler(int nodeId, MetadataCache metadata, Replicas replicas, Shards shards, Clock clock) {
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.replicas = replicas;
         this.shards = shards;
+        this.clock = clock;
     }
 
     @Override
@@ -172,10 +175,11 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .build());
     }
 
-    private static DescribeReplicasResponse.Replica describe(
+    private DescribeReplicasResponse.Replica describe(
             DescribeReplicasResponse.Replica.Builder answer, Replica replica) {
         RaftStatus status = replica.group().core().status();
         PartitionLog log = replica.log();
+        addOldestTransaction(answer, replica);
         return answer.state(replica.isFailed() ? ReplicaCodes.STOPPED : ReplicaCodes.OPEN)
                 .problem(problem(replica))
                 .loss(replica.loss())
@@ -194,7 +198,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .lastTerm(status.lastTerm())
                 .logStartOffset(replica.logStartOffset())
                 .highWatermark(replica.highWatermark())
-                .lastStableOffset(replica.highWatermark())
+                .lastStableOffset(replica.lastStableOffset())
                 .logEndOffset(log.logEndOffset())
                 .voters(ids(status.configuration().voters()))
                 .learners(ids(status.configuration().learners()))
@@ -204,6 +208,17 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .map(DescribeReplicasHandler::follower)
                         .toList())
                 .build();
+    }
+
+    /** Leaves the fields empty if the transaction that holds the last stable offset has a marker that awaits its commit. */
+    private void addOldestTransaction(DescribeReplicasResponse.Replica.Builder answer, Replica replica) {
+        replica.transactions().open().stream()
+                .findFirst()
+                .filter(oldest -> oldest.firstOffset() <= replica.lastStableOffset())
+                .ifPresent(oldest -> answer.txnProducerId(oldest.producerId())
+                        .txnProducerEpoch(oldest.producerEpoch())
+                        .txnFirstOffset(oldest.firstOffset())
+                        .txnAgeMs(Math.max(0, clock.millis() - oldest.startedMs())));
     }
 
     private static String problem(Replica replica) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.TestTransactions;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.raft.core.Role;
 import io.flotilla.testing.NoLeaks;
@@ -46,7 +47,8 @@ class DescribeReplicasHandlerTest {
                 broker,
                 TestClient.metadata(cluster),
                 cluster.broker(broker).replicas(),
-                cluster.broker(broker).shards());
+                cluster.broker(broker).shards(),
+                cluster.loop);
         return client.ask(handler, 0, request).join();
     }
 
@@ -77,6 +79,20 @@ class DescribeReplicasHandlerTest {
             assertThat(peer.up()).isTrue();
             assertThat(peer.matchIndex()).isEqualTo(told.lastIndex());
         });
+    }
+
+    @Test
+    void namesTheTransactionThatHoldsTheLastStableOffset() {
+        assertThat(ask(leader).txnProducerId()).isEqualTo(-1);
+        TestTransactions transactions = new TestTransactions(cluster);
+        transactions.write(7, 3, 0, "oldest");
+        cluster.loop.advance(2_000);
+        transactions.write(8, 0, 0, "newer");
+        Replica replica = ask(leader);
+        assertThat(replica.lastStableOffset()).isEqualTo(2).isEqualTo(replica.txnFirstOffset());
+        assertThat(replica.txnProducerId()).isEqualTo(7);
+        assertThat(replica.txnProducerEpoch()).isEqualTo((short) 3);
+        assertThat(replica.txnAgeMs()).isBetween(2_000L, 3_000L);
     }
 
     @Test
