@@ -53,8 +53,11 @@ final class LogAppends {
                     run = new Run(cursor.position());
                 }
                 state.append(batch, log.config(), nowMs);
+                if (batch.isTransactional()) {
+                    // A coordinator forgets a transaction once its markers are acknowledged.
+                    log.writer().requireSync(state.lastIndex());
+                }
                 run.end = cursor.position() + batch.sizeInBytes();
-                run.transactional |= batch.isTransactional();
             }
             if (cursor.position() != batches.writerIndex()) {
                 throw new IllegalStateException("No whole batch at index " + (state.lastIndex() + 1));
@@ -87,9 +90,6 @@ final class LogAppends {
         private final long position = state.active().size();
         private int end;
 
-        /** Synced despite write caching: a coordinator forgets a transaction once its markers are acknowledged. */
-        private boolean transactional;
-
         Run(int start) {
             this.start = start;
             this.end = start;
@@ -100,7 +100,7 @@ final class LogAppends {
                 ByteBuf bytes = batches.retainedSlice(start, end - start);
                 TailChunk chunk =
                         log.tail().add(state.active(), position, bytes, firstIndex, state.lastIndex(), log.lastTerm());
-                log.writer().append(chunk, log.generation(), transactional);
+                log.writer().append(chunk, log.generation());
                 log.reads().appended(state.active(), position, state.active().size());
             }
         }

@@ -17,15 +17,7 @@ final class AppendGroup {
     private static final int MOST_BUFFERS = 512;
 
     /** One of them; it holds a reference to the bytes. */
-    record Append(
-            Segment segment,
-            long position,
-            ByteBuf bytes,
-            int generation,
-            long lastIndex,
-            int term,
-            int entries,
-            boolean mustSync)
+    record Append(Segment segment, long position, ByteBuf bytes, int generation, long lastIndex, int term, int entries)
             implements LogWriter.Work {}
 
     private final List<Append> appends = new ArrayList<>();
@@ -33,7 +25,6 @@ final class AppendGroup {
     private int bufferCount;
     private long bytes;
     private long entries;
-    private boolean mustSync;
 
     boolean isEmpty() {
         return appends.isEmpty();
@@ -47,11 +38,6 @@ final class AppendGroup {
     /** Log indexes that all appends span. */
     long entries() {
         return entries;
-    }
-
-    /** Whether any of the appends must be synced despite write caching. */
-    boolean mustSync() {
-        return mustSync;
     }
 
     Append first() {
@@ -74,7 +60,6 @@ final class AppendGroup {
         appends.add(append);
         bytes += append.bytes().readableBytes();
         entries += append.entries();
-        mustSync |= append.mustSync();
         addBuffersOf(append);
     }
 
@@ -128,7 +113,6 @@ final class AppendGroup {
         appends.clear();
         bytes = 0;
         entries = 0;
-        mustSync = false;
         forgetBuffers();
     }
 

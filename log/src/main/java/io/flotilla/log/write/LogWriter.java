@@ -77,6 +77,7 @@ public final class LogWriter extends RedoTarget {
     private final AtomicLong queuedBytes = new AtomicLong();
     private volatile boolean caching;
     private volatile long syncInterval = Long.MAX_VALUE;
+    private volatile long mustSyncIndex;
     /** The directory failed: some of the queue is dropped, and nothing that stood after it may be done. */
     private volatile boolean abandoned;
     /** Why nothing more is to be written though the directory works; null as long as it is. */
@@ -126,12 +127,13 @@ public final class LogWriter extends RedoTarget {
         syncInterval = entries;
     }
 
-    /**
-     * Queues an append; takes a reference to the bytes of its own. {@link #kick} when all is queued.
-     *
-     * @param mustSync report it only once it is synced, also with caching
-     */
-    public void append(TailChunk chunk, int generation, boolean mustSync) {
+    /** Also with caching, appends up to this index are reported only once they are synced. Call it before queueing the last of them. */
+    public void requireSync(long index) {
+        mustSyncIndex = index;
+    }
+
+    /** Queues an append; takes a reference to the bytes of its own. {@link #kick} when all is queued. */
+    public void append(TailChunk chunk, int generation) {
         count(chunk.size());
         queue.add(new Append(
                 chunk.segment(),
@@ -140,8 +142,7 @@ public final class LogWriter extends RedoTarget {
                 generation,
                 chunk.lastIndex(),
                 chunk.term(),
-                (int) (chunk.lastIndex() - chunk.firstIndex() + 1),
-                mustSync));
+                (int) (chunk.lastIndex() - chunk.firstIndex() + 1)));
     }
 
     private void count(long change) {
@@ -330,7 +331,7 @@ public final class LogWriter extends RedoTarget {
         unsynced += group.bytes();
         unsyncedEntries += group.entries();
         lastWritten = group.last();
-        syncDue |= group.mustSync();
+        syncDue |= group.first().lastIndex() - group.first().entries() < mustSyncIndex;
         releaseGroup();
         if (caching && unsyncedEntries >= syncInterval) {
             syncAppends();
