@@ -3,6 +3,7 @@ package io.flotilla.cli;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Fetcher;
 import io.flotilla.client.GroupMember;
+import io.flotilla.client.Isolation;
 import io.flotilla.client.KafkaClient;
 import io.flotilla.client.Topics;
 import io.flotilla.wire.record.Record;
@@ -68,6 +69,15 @@ final class ConsumeCommand implements Runnable {
             paramLabel = "ID",
             description = "Join this consumer group.")
     private String group;
+
+    @Option(
+            names = {"--isolation", "--isolation-level"},
+            paramLabel = "LEVEL",
+            description = {
+                "read_committed skips aborted transactions and waits for open ones; read_uncommitted prints their records.",
+                "(default: read_uncommitted)"
+            })
+    private Isolation isolation = Isolation.READ_UNCOMMITTED;
 
     @Option(
             names = {"-n", "--max-messages"},
@@ -157,7 +167,7 @@ final class ConsumeCommand implements Runnable {
 
     private void readInGroup(KafkaClient client) {
         long start = fromBeginning ? Topics.EARLIEST : Topics.LATEST;
-        try (GroupMember member = new GroupMember(client, group, topic, start, this::warn);
+        try (GroupMember member = new GroupMember(client, group, topic, isolation, start, this::warn);
                 PatientOutput patient = new PatientOutput(stdout, member::stayAlive)) {
             out = new BufferedOutputStream(patient);
             member.ensureJoined();
@@ -195,7 +205,7 @@ final class ConsumeCommand implements Runnable {
 
     private void readAlone(KafkaClient client) {
         out = new BufferedOutputStream(stdout);
-        Fetcher fetcher = new Fetcher(client, topic);
+        Fetcher fetcher = new Fetcher(client, topic, isolation);
         fetcher.assign(positions(client, fetcher));
         lastPrinted = System.nanoTime();
         Topics topics = new Topics(client);
@@ -221,7 +231,7 @@ final class ConsumeCommand implements Runnable {
             return new TreeMap<>(Map.of(partition, offset));
         }
         SortedMap<Integer, Long> positions =
-                new Topics(client).offsets(topic, fromBeginning ? Topics.EARLIEST : Topics.LATEST);
+                new Topics(client).offsets(topic, fromBeginning ? Topics.EARLIEST : Topics.LATEST, isolation);
         if (partition != null) {
             positions.keySet().retainAll(Set.of(partition));
         }

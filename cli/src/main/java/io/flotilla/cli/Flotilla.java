@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
             ProduceCommand.class,
             ConsumeCommand.class,
             GroupCommand.class,
+            TransactionCommand.class,
             PartitionCommand.class,
             LogCommand.class,
             VersionCommand.class,

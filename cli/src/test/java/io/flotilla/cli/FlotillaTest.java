@@ -43,6 +43,12 @@ class FlotillaTest extends CommandFixture {
             partition explain orders-x               | 'orders-x' is not a partition
             partition explain -1                     | TOPIC-N
             group                                    | Say what to do: list or describe.
+            transaction                              | Say what to do: list, describe or abort.
+            transaction list --state open            | 'open' is not a state; use Empty, Ongoing,
+            transaction list --state Empty --partition t-0 | exclude each other
+            transaction abort                        | Name either a transactional id, or --partition and --start-offset.
+            transaction abort a --partition t-0      | Name either a transactional id, or --partition and --start-offset.
+            consume t --isolation committed          | READ_COMMITTED
             log                                      | Say what to do: dump or verify.
             log dump /no/such/file                   | /no/such/file does not exist
             log verify                               | Missing required parameter: 'DIR'
@@ -73,6 +79,9 @@ class FlotillaTest extends CommandFixture {
                 "group --help",
                 "group list --help",
                 "group describe --help",
+                "transaction list --help",
+                "transaction describe --help",
+                "transaction abort --help",
                 "partition --help",
                 "partition explain --help",
                 "partition recover --help",

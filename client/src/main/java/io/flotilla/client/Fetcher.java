@@ -29,6 +29,7 @@ public final class Fetcher {
 
     private final KafkaClient client;
     private final String topicName;
+    private final Isolation isolation;
     private final SortedMap<Integer, Long> positions = new TreeMap<>();
     private MetadataResponse.Topic topic;
     private int lastLeader = -1;
@@ -39,9 +40,10 @@ public final class Fetcher {
         boolean handle(int partition, Record record);
     }
 
-    public Fetcher(KafkaClient client, String topicName) {
+    public Fetcher(KafkaClient client, String topicName, Isolation isolation) {
         this.client = client;
         this.topicName = topicName;
+        this.isolation = isolation;
         this.topic = client.topic(topicName, false);
     }
 
@@ -172,6 +174,7 @@ public final class Fetcher {
         return FetchRequest.builder()
                 .maxWaitMs(waitMs)
                 .minBytes(1)
+                .isolationLevel(isolation.code())
                 .maxBytes(MAX_BYTES)
                 .topics(List.of(FetchRequest.Topic.builder()
                         .topic(topicName)
@@ -196,10 +199,12 @@ public final class Fetcher {
             return true;
         }
         cursor.wrap(records);
+        // Brokers name aborted transactions only to read_committed readers.
+        AbortedBatches aborted = new AbortedBatches(fetched);
         while (true) {
             switch (cursor.next()) {
                 case BATCH -> {
-                    if (!deliver(partition, cursor.batch(), handler)) {
+                    if (!deliver(partition, cursor.batch(), aborted, handler)) {
                         return false;
                     }
                 }
@@ -212,8 +217,8 @@ public final class Fetcher {
         }
     }
 
-    private boolean deliver(int partition, RecordBatch batch, RecordHandler handler) {
-        if (!batch.isControl()) {
+    private boolean deliver(int partition, RecordBatch batch, AbortedBatches aborted, RecordHandler handler) {
+        if (!aborted.hides(batch)) {
             Delivery delivery = new Delivery(partition, handler);
             try {
                 Records.forEach(batch, MAX_DECOMPRESSED_BYTES, delivery::accept);

@@ -43,6 +43,7 @@ public final class GroupMember implements AutoCloseable {
     private final Groups groups;
     private final String group;
     private final String topicName;
+    private final Isolation isolation;
     private final long whereNothingCommitted;
     private final Consumer<String> warnings;
 
@@ -59,13 +60,19 @@ public final class GroupMember implements AutoCloseable {
      * @param warnings is told, in words for a user, when records are gone that the group has not read
      */
     public GroupMember(
-            KafkaClient client, String group, String topicName, long whereNothingCommitted, Consumer<String> warnings) {
+            KafkaClient client,
+            String group,
+            String topicName,
+            Isolation isolation,
+            long whereNothingCommitted,
+            Consumer<String> warnings) {
         this.client = client;
-        this.fetcher = new Fetcher(client, topicName);
+        this.fetcher = new Fetcher(client, topicName, isolation);
         this.topics = new Topics(client);
         this.groups = new Groups(client);
         this.group = group;
         this.topicName = topicName;
+        this.isolation = isolation;
         this.whereNothingCommitted = whereNothingCommitted;
         this.warnings = warnings;
     }
@@ -233,7 +240,7 @@ public final class GroupMember implements AutoCloseable {
                     .partitionIndexes(partitions)
                     .build();
             SortedMap<TopicPartition, Long> known = groups.committed(coordinator, group, asked);
-            SortedMap<Integer, Long> elsewhere = topics.offsets(topicName, whereNothingCommitted);
+            SortedMap<Integer, Long> elsewhere = topics.offsets(topicName, whereNothingCommitted, isolation);
             for (int partition : partitions) {
                 Long offset = known.get(new TopicPartition(topicName, partition));
                 if (offset != null) {

@@ -31,6 +31,11 @@ public final class Groups {
         public int compareTo(TopicPartition other) {
             return ORDER.compare(this, other);
         }
+
+        @Override
+        public String toString() {
+            return topic + "-" + partition;
+        }
     }
 
     /**

@@ -23,6 +23,9 @@ public final class KafkaClient implements AutoCloseable {
     /** A topic that was just made may be unknown to some brokers for a moment, not longer. */
     private static final long UNKNOWN_TOPIC_PATIENCE_MS = 3_000;
 
+    private static final byte GROUP_KEY = 0;
+    private static final byte TRANSACTION_KEY = 1;
+
     private final List<HostPort> bootstrap;
     private final long timeoutMs;
     private final Predicate<ClientException> patience;
@@ -182,11 +185,22 @@ public final class KafkaClient implements AutoCloseable {
 
     /** The broker that coordinates a consumer group. Fails, retriably, while there is none. */
     int coordinator(String group) {
-        FindCoordinatorRequest request =
-                FindCoordinatorRequest.builder().coordinatorKeys(List.of(group)).build();
+        return coordinator(GROUP_KEY, group, "group " + group);
+    }
+
+    /** The broker that coordinates a transactional id. Fails, retriably, while there is none. */
+    int transactionCoordinator(String id) {
+        return coordinator(TRANSACTION_KEY, id, "transactional id " + id);
+    }
+
+    private int coordinator(byte keyType, String key, String name) {
+        FindCoordinatorRequest request = FindCoordinatorRequest.builder()
+                .keyType(keyType)
+                .coordinatorKeys(List.of(key))
+                .build();
         FindCoordinatorResponse.Coordinator found =
                 call(request, FindCoordinatorResponse.class).coordinators().get(0);
-        ClientException.check(found.errorCode(), "looking for the coordinator of group " + group, found.errorMessage());
+        ClientException.check(found.errorCode(), "looking for the coordinator of " + name, found.errorMessage());
         addresses.put(found.nodeId(), new HostPort(found.host(), found.port()));
         return found.nodeId();
     }

@@ -131,6 +131,11 @@ public final class Topics {
      * @param timestamp {@link #EARLIEST}, {@link #LATEST}, or milliseconds since the epoch for the first record that young
      */
     public SortedMap<Integer, Long> offsets(String name, long timestamp) {
+        return offsets(name, timestamp, Isolation.READ_UNCOMMITTED);
+    }
+
+    /** Like {@link #offsets(String, long)}; with {@link Isolation#READ_COMMITTED}, {@link #LATEST} is the last stable offset. */
+    public SortedMap<Integer, Long> offsets(String name, long timestamp, Isolation isolation) {
         return client.retrying(() -> {
             SortedMap<Integer, List<Integer>> byLeader = new TreeMap<>();
             for (MetadataResponse.Partition partition :
@@ -139,14 +144,17 @@ public final class Topics {
                         .add(partition.partitionIndex());
             }
             SortedMap<Integer, Long> offsets = new TreeMap<>();
-            byLeader.forEach((leader, partitions) -> offsets.putAll(offsets(leader, name, partitions, timestamp)));
+            byLeader.forEach(
+                    (leader, partitions) -> offsets.putAll(offsets(leader, name, partitions, timestamp, isolation)));
             return offsets;
         });
     }
 
-    private SortedMap<Integer, Long> offsets(int leader, String name, List<Integer> partitions, long timestamp) {
+    private SortedMap<Integer, Long> offsets(
+            int leader, String name, List<Integer> partitions, long timestamp, Isolation isolation) {
         ListOffsetsRequest request = ListOffsetsRequest.builder()
                 .replicaId(-1)
+                .isolationLevel(isolation.code())
                 .topics(List.of(ListOffsetsRequest.Topic.builder()
                         .name(name)
                         .partitions(partitions.stream()
