@@ -75,7 +75,8 @@ public final class Broker {
     /** Every feature of a broker, in the order of starting. */
     private List<Component> components(boolean http) {
         List<Component> all = new ArrayList<>();
-        all.add(new LogDirComponent(parts));
+        all.add(parts.authorization());
+all.add(new LogDirComponent(parts));
         all.add(new ReplicaComponent(parts));
         all.add(new InSyncComponent(parts));
         all.add(new ControllerComponent(parts));

@@ -1,5 +1,8 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.api.security.DeleteAclsHandler;
+import io.flotilla.broker.api.security.CreateAclsHandler;
+import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.api.admin.AddRaftVoterHandler;
 import io.flotilla.broker.api.admin.AlterConfigsHandler;
 import io.flotilla.broker.api.admin.AlterPartitionReassignmentsHandler;
@@ -117,6 +120,8 @@ final class ControllerComponent implements Component {
                 new CreateTopicsHandler(leader, newLeaders),
                 new CreatePartitionsHandler(leader, newLeaders),
                 new DeleteTopicsHandler(leader),
+ new CreateAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
+ new DeleteAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
                 new AlterPartitionReassignmentsHandler(leader),
                 new ListPartitionReassignmentsHandler(leader),
                 new AssignmentReachedHandler(leader),

@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.api.admin.BrokerLoggers;
 import io.flotilla.broker.api.admin.DescribeClusterHandler;
 import io.flotilla.broker.api.admin.DescribeConfigsHandler;
@@ -32,10 +33,10 @@ final class DescribeComponent implements Component {
         BrokerConfig config = parts.config();
         ClusterView view = parts.view();
         MetadataHandler metadataHandler =
-                new MetadataHandler(view, parts.topicCreator(), config.get(BrokerProperties.AUTO_CREATE_TOPICS));
+                new MetadataHandler(view, parts.topicCreator(), config.get(BrokerProperties.AUTO_CREATE_TOPICS), parts.audit());
         return List.of(
                 new SaslHandshakeHandler(),
-                new DescribeAclsHandler(),
+                parts.upToDate(new DescribeAclsHandler(parts.metadata(), AuthorizerProperties.isOn(config))),
                 new UpToDateHandler<>(metadataHandler, parts.assignments()::refreshed, metadataHandler::asksForMore),
                 parts.upToDate(new DescribeClusterHandler(view)),
                 parts.upToDate(new DescribeTopicPartitionsHandler(

@@ -372,7 +372,8 @@ public final class BrokerProperties {
                             CleanerProperties.MIN_COMPACTION_LAG_MS,
                             CleanerProperties.MAX_COMPACTION_LAG_MS,
                             CleanerProperties.DELETE_RETENTION_MS)),
-            new Section(
+            new Section("Authorization and auditing", AuthorizerProperties.ALL),
+new Section(
                     "Raft and shutdown",
                     List.of(
                             RAFT_HEARTBEAT_MS,

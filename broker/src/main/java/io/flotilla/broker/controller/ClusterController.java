@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.StorageProperties;
@@ -161,7 +162,17 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {
-        return new TopicDeletion(state, config).delete(request);
+        return deleteTopics(request, Permissions.ALL);
+    }
+
+    /** Deletes the topics that the sender may delete. */
+    public Outcome<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request, Permissions permissions) {
+        return new TopicDeletion(state, config, permissions).delete(request);
+    }
+
+    /** The commands that change ACLs, for one request. */
+    public AclChanges acls() {
+        return new AclChanges(state);
     }
 
     public Outcome<AlterPartitionReassignmentsResponse> alterReassignments(AlterPartitionReassignmentsRequest request) {

@@ -1,5 +1,8 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
@@ -23,10 +26,14 @@ import java.util.UUID;
 final class TopicDeletion {
     private final MetadataState state;
     private final boolean enabled;
+ private final Permissions permissions;
+ private final boolean mayDeleteAll;
     private final List<MachineRecord> records = new ArrayList<>();
     private final Set<UUID> deleted = new HashSet<>();
 
-    TopicDeletion(MetadataState state, BrokerConfig config) {
+    TopicDeletion(MetadataState state, BrokerConfig config, Permissions permissions) {
+ this.permissions = permissions;
+ this.mayDeleteAll = permissions.hasOnCluster(Operation.DELETE);
         this.state = state;
         this.enabled = config.get(BrokerProperties.DELETE_TOPICS);
     }
@@ -69,12 +76,23 @@ final class TopicDeletion {
         if (byId == (name != null)) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "Give either the name or the id of a topic");
         }
-        TopicInfo topic = byId ? state.topicsById.get(id) : state.topicsByName.get(name);
+        if (!byId) {
+ // First, so that the error does not tell whether the topic exists.
+ require(Operation.DESCRIBE, name);
+ }
+ TopicInfo topic = byId ? state.topicsById.get(id) : state.topicsByName.get(name);
         if (topic == null) {
             throw byId
                     ? new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + Identifiers.text(id))
                     : new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + name + "' does not exist");
         }
+        require(Operation.DELETE, topic.name());
         return topic;
+    }
+
+    private void require(Operation operation, String topic) {
+        if (!mayDeleteAll && !permissions.check(operation, ResourceType.TOPIC, topic)) {
+            throw new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED.message());
+        }
     }
 }

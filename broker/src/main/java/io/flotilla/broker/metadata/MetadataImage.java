@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.broker.security.acl.Acls;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ public final class MetadataImage {
     private final FeatureLevels features;
     private final TreePMap<Integer, FeatureSupport> featureSupport;
     private final List<Integer> metadataVoters;
+    private final Acls acls;
     private final TreePMap<Integer, Disks> disks;
     private final TreePMap<String, TopicInfo> topicsByName;
     private final HashPMap<UUID, TopicInfo> topicsById;
@@ -40,6 +42,7 @@ public final class MetadataImage {
         this.features = state.features;
         this.featureSupport = state.featureSupport;
         this.metadataVoters = state.metadataVoters;
+ this.acls = state.acls;
         this.disks = state.disks;
         this.topicsByName = state.topicsByName;
         this.topicsById = state.topicsById;
@@ -94,6 +97,11 @@ public final class MetadataImage {
     public List<Integer> metadataVoters() {
         return metadataVoters;
     }
+
+ /** The access control lists. */
+ public Acls acls() {
+ return acls;
+ }
 
     /** The ids of a broker's log directories; empty when they are not known. */
     public List<UUID> directories(int brokerId) {

@@ -1,5 +1,7 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.message.ClusterAclRecord;
+import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
@@ -38,6 +40,8 @@ public final class MetadataState {
     public int partitionCount;
     /** Who votes in the metadata group; empty until somebody has said. */
     public List<Integer> metadataVoters = List.of();
+
+    public Acls acls = Acls.NONE;
 
     public final ReplicaCounts replicaCounts = new ReplicaCounts();
     public TreePMap<Integer, BrokerInfo> brokers = TreePMap.empty();
@@ -96,7 +100,9 @@ public final class MetadataState {
             register(broker, record.offset());
         } else if (message instanceof ClusterBrokerRemovalRecord removal) {
             unregister(removal.brokerId());
-        } else if (message instanceof ClusterProducerIdsRecord ids) {
+        } else if (message instanceof ClusterAclRecord acl) {
+ acls = AclRecords.apply(acls, acl);
+ } else if (message instanceof ClusterProducerIdsRecord ids) {
             nextProducerId = ids.nextProducerId();
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();

@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
@@ -59,6 +60,7 @@ public enum RecordType {
             ClusterBrokerRemovalRecord.HIGHEST_VERSION,
             ClusterBrokerRemovalRecord::read),
     FEATURES(11, ClusterFeaturesRecord.class, ClusterFeaturesRecord.HIGHEST_VERSION, ClusterFeaturesRecord::read),
+    ACL(30, ClusterAclRecord.class, ClusterAclRecord.HIGHEST_VERSION, ClusterAclRecord::read),
     SNAPSHOT_PART(
             20,
             ClusterSnapshotPartRecord.class,

@@ -51,10 +51,8 @@ public final class Gatekeeper {
         }
         RequestContext checked = context.with(new Permissions(
                 authorizer,
-                context.principal(),
-                context.clientAddress(),
-                (operation, type, name) ->
-                        audit.record(new AuditEvent.Denied(caller(handler, context), operation, type, name))));
+                context.principal(), context.host(), (operation, type, name) ->
+                        audit.record(new AuditEvent.Denied(context.caller(handler.api()), operation, type, name))));
         try {
             return access.enforce(handler, checked, request, allowed -> run(handler, checked, allowed));
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -72,7 +70,7 @@ public final class Gatekeeper {
             // A failure is recorded too: a change that timed out may still take effect.
             R outcome = thrown == null ? response : failure(handler, context, request, thrown);
             for (Change change : handler.changes(request, outcome)) {
-                audit.record(new AuditEvent.Changed(caller(handler, context), change));
+                audit.record(new AuditEvent.Changed(context.caller(handler.api()), change));
             }
         });
     }
@@ -83,11 +81,5 @@ public final class Gatekeeper {
         return handler.error(context, request, error, error.message());
     }
 
-    private static AuditEvent.Caller caller(Handler<?, ?> handler, RequestContext context) {
-        return new AuditEvent.Caller(
-                context.principal(),
-                context.clientAddress(),
-                context.clientId(),
-                handler.api().title());
-    }
+    
 }

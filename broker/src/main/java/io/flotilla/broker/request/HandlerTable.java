@@ -66,6 +66,11 @@ public final class HandlerTable {
         return route;
     }
 
+    /** The APIs whose handlers do not declare their {@link Handler#access}. */
+    public List<ApiKey> undeclared() {
+        return routes.values().stream().filter(route -> !route.declaresAccess()).map(Route::api).toList();
+    }
+
     /** For what is logged of requests and who makes them. */
     LogThrottle logThrottle() {
         return logThrottle;

@@ -1,5 +1,7 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.security.audit.AuditEvent;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Permissions;
@@ -65,6 +67,16 @@ public record RequestContext(
                 listener,
                 sender,
                 permissions);
+    }
+
+    /** The sender, as the audit log names it. */
+    public AuditEvent.Caller caller(ApiKey api) {
+        return new AuditEvent.Caller(principal, host(), clientId, api.title());
+    }
+
+    /** The client's address as ACLs write it: IPv6 without brackets. */
+    String host() {
+        return clientAddress.startsWith("[") ? clientAddress.substring(1, clientAddress.length() - 1) : clientAddress;
     }
 
     RequestContext with(Permissions narrowed) {

@@ -110,7 +110,7 @@ class ContainerEnvironmentTest {
             KAFKA_NUM_PARTITION=3                          | did you mean num.partitions?
             FLOTILLA_SOMETHING=3                           | unknown property something
             KAFKA_SSL_KEYSTORE_FILENAME=broker.jks         | only the settings in the TLS section
-            KAFKA_CFG_AUTHORIZER_CLASS_NAME=Authorizer     | authorization is not supported
+            KAFKA_CFG_AUTHORIZER_CLASS_NAME=Authorizer     | StandardAuthorizer
             KAFKA_LISTENER_NAME_A__B_PLAIN_SASL_JAAS_CONFIG=x | listener.name.a_b.plain.sasl.jaas.config
             KAFKA_LOG_DIRS="/data"                         | quotation marks
             """)

@@ -66,7 +66,7 @@ class KafkaFilesTest {
             strings = {
                 "ssl.provider", "listener.name.ssl.ssl.engine.factory.class", "sasl.enabled.mechanisms",
                         "security.inter.broker.protocol",
-                "listener.name.sasl_ssl.plain.sasl.jaas.config", "authorizer.class.name", "super.users",
+                "listener.name.sasl_ssl.plain.sasl.jaas.config", 
                         "create.topic.policy.class.name",
                 "metric.reporters", "config.providers.file.class", "confluent.authorizer.access.rule.providers"
             })

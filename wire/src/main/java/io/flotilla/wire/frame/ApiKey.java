@@ -1,5 +1,7 @@
 package io.flotilla.wire.frame;
 
+import io.flotilla.wire.message.DeleteAclsRequest;
+import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
@@ -101,6 +103,8 @@ public enum ApiKey {
     WRITE_TXN_MARKERS(WriteTxnMarkersRequest.API),
     TXN_OFFSET_COMMIT(TxnOffsetCommitRequest.API),
     DESCRIBE_ACLS(DescribeAclsRequest.API),
+    CREATE_ACLS(CreateAclsRequest.API),
+    DELETE_ACLS(DeleteAclsRequest.API),
     DESCRIBE_CONFIGS(DescribeConfigsRequest.API),
     ALTER_CONFIGS(AlterConfigsRequest.API),
     ALTER_REPLICA_LOG_DIRS(AlterReplicaLogDirsRequest.API),

@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import java.util.List;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -36,6 +40,16 @@ public final class AddRaftVoterHandler extends MetadataLeaderHandler<AddRaftVote
                                     "Broker " + request.voterId()
                                             + " has not caught up yet; it will vote when it has"));
         });
+    }
+
+    @Override
+    public Access<AddRaftVoterRequest, AddRaftVoterResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(AddRaftVoterRequest request, AddRaftVoterResponse response) {
+return List.of(Change.ofCluster("voter " + request.voterId(), response.errorCode()));
     }
 
     @Override

@@ -1,5 +1,12 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -11,6 +18,23 @@ import io.flotilla.wire.message.AlterConfigsResponse;
 public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfigsRequest, AlterConfigsResponse> {
     public AlterConfigsHandler(MetadataLeader leader) {
         super(ApiKey.ALTER_CONFIGS, leader, ClusterController::alterConfigs);
+    }
+
+    @Override
+    public Access<AlterConfigsRequest, AlterConfigsResponse> access() {
+        return Access.each(AlterConfigsRequest::resources, (permissions, resource) -> ConfigAccess.check(permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()), (request, part) -> new AlterConfigsRequest(part, request.validateOnly()), (a, b) -> new AlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
+    }
+
+    @Override
+    public List<Change> changes(AlterConfigsRequest request, AlterConfigsResponse response) {
+if (request.validateOnly()) { return List.of(); }
+   Map<ConfigResource, List<String>> settings = new HashMap<>();
+   request.resources().forEach(resource -> settings.put(new ConfigResource(resource.resourceType(), resource.resourceName()),
+      resource.configs().stream().map(config -> ConfigAccess.setting(resource.resourceType(), config.name(), config.value())).toList()));
+   return response.responses().stream().map(result -> {
+     ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
+     return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
+   }).toList();
     }
 
     @Override

@@ -1,5 +1,11 @@
 package io.flotilla.broker.api.admin;
 
+import java.util.TreeMap;
+import io.flotilla.broker.security.acl.Operation;
+import java.util.Map;
+import java.util.List;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -15,6 +21,19 @@ public final class AlterPartitionReassignmentsHandler
         extends MetadataLeaderHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> {
     public AlterPartitionReassignmentsHandler(MetadataLeader leader) {
         super(ApiKey.ALTER_PARTITION_REASSIGNMENTS, leader, ClusterController::alterReassignments);
+    }
+
+    @Override
+    public Access<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(AlterPartitionReassignmentsRequest request, AlterPartitionReassignmentsResponse response) {
+Map<String, String> targets = new TreeMap<>();
+  request.topics().forEach(topic -> topic.partitions().forEach(partition -> targets.put(topic.name() + "-" + partition.partitionIndex(), partition.replicas() == null ? "cancel" : "replicas " + partition.replicas())));
+  return response.responses().stream().flatMap(topic -> topic.partitions().stream()
+   .map(partition -> Change.ofTopic(topic.name(), "partition " + partition.partitionIndex() + ": " + targets.get(topic.name() + "-" + partition.partitionIndex()), partition.errorCode()))).toList();
     }
 
     @Override

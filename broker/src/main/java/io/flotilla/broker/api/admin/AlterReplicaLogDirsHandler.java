@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.admin;
 
+import java.util.TreeMap;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.logdir.ReplicaMoves;
@@ -51,6 +55,19 @@ public final class AlterReplicaLogDirsHandler
     public CompletableFuture<AlterReplicaLogDirsResponse> handle(
             RequestContext context, AlterReplicaLogDirsRequest request) {
         return PartitionCalls.gather(asked(request), this::move).thenApply(AlterReplicaLogDirsHandler::response);
+    }
+
+    @Override
+    public Access<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(AlterReplicaLogDirsRequest request, AlterReplicaLogDirsResponse response) {
+Map<String, String> targets = new TreeMap<>();
+  request.dirs().forEach(dir -> dir.topics().forEach(topic -> topic.partitions().forEach(partition -> targets.put(topic.name() + "-" + partition, dir.path()))));
+  return response.results().stream().flatMap(topic -> topic.partitions().stream()
+   .map(partition -> Change.ofTopic(topic.topicName(), "partition " + partition.partitionIndex() + " to " + targets.get(topic.topicName() + "-" + partition.partitionIndex()), partition.errorCode()))).toList();
     }
 
     @Override

@@ -1,5 +1,11 @@
 package io.flotilla.broker.api.admin;
 
+import java.util.TreeMap;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import java.util.Map;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -30,6 +36,19 @@ public final class CreatePartitionsHandler
                             .toList();
             return newLeaders.await(context.loop(), created, request.timeoutMs(), response);
         });
+    }
+
+    @Override
+    public Access<CreatePartitionsRequest, CreatePartitionsResponse> access() {
+        return Access.each(CreatePartitionsRequest::topics, Access.right(Operation.ALTER, ResourceType.TOPIC, CreatePartitionsRequest.Topic::name), (request, part) -> new CreatePartitionsRequest(part, request.timeoutMs(), request.validateOnly()), (a, b) -> new CreatePartitionsResponse(0, Access.concat(a.results(), b.results())));
+    }
+
+    @Override
+    public List<Change> changes(CreatePartitionsRequest request, CreatePartitionsResponse response) {
+if (request.validateOnly()) { return List.of(); }
+   Map<String, Integer> counts = new TreeMap<>();
+   request.topics().forEach(topic -> counts.put(topic.name(), topic.count()));
+   return response.results().stream().map(topic -> Change.ofTopic(topic.name(), "partitions " + counts.get(topic.name()), topic.errorCode())).toList();
     }
 
     @Override

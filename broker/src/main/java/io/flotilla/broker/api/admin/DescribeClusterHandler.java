@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.api.security.AllowedOperations;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -34,6 +34,12 @@ public final class DescribeClusterHandler implements Handler<DescribeClusterRequ
         return CompletableFuture.completedFuture(answer(context, request));
     }
 
+    /** Every client may list the brokers, as with Metadata; only the authorized operations need a right. */
+    @Override
+    public Access<DescribeClusterRequest, DescribeClusterResponse> access() {
+        return Access.checkedByHandler();
+    }
+
     @Override
     public DescribeClusterResponse error(
             RequestContext context, DescribeClusterRequest request, ErrorCode error, String message) {
@@ -64,7 +70,7 @@ public final class DescribeClusterHandler implements Handler<DescribeClusterRequ
                 request.includeFencedBrokers() ? cluster.allBrokers(image) : cluster.aliveBrokers(image);
         DescribeClusterResponse.Builder answer = DescribeClusterResponse.builder();
         if (request.includeClusterAuthorizedOperations()) {
-            answer.clusterAuthorizedOperations(AllowedOperations.ON_CLUSTER);
+            answer.clusterAuthorizedOperations(context.permissions().clusterOperations());
         }
         return answer.clusterId(image.clusterId() == null ? "" : image.clusterId())
                 .controllerId(cluster.controller())

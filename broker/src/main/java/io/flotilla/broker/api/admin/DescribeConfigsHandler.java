@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
@@ -64,6 +66,11 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         }
         return CompletableFuture.completedFuture(
                 DescribeConfigsResponse.builder().results(results).build());
+    }
+
+    @Override
+    public Access<DescribeConfigsRequest, DescribeConfigsResponse> access() {
+        return Access.each(DescribeConfigsRequest::resources, (permissions, resource) -> ConfigAccess.check(permissions, Operation.DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()), (request, part) -> new DescribeConfigsRequest(part, request.includeSynonyms(), request.includeDocumentation()), (a, b) -> new DescribeConfigsResponse(0, Access.concat(a.results(), b.results())));
     }
 
     @Override

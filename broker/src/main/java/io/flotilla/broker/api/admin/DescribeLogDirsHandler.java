@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.admin.LogDirs.LogDir;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -41,6 +43,11 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
     @Override
     public CompletableFuture<DescribeLogDirsResponse> handle(RequestContext context, DescribeLogDirsRequest request) {
         return dirs.describe(wanted(request)).thenApply(this::answer);
+    }
+
+    @Override
+    public Access<DescribeLogDirsRequest, DescribeLogDirsResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
     }
 
     @Override

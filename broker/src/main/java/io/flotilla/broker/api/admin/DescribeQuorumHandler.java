@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.config.Endpoint;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
@@ -64,6 +66,11 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
                     new ApiException(ErrorCode.NOT_CONTROLLER, "this broker does not lead the cluster metadata"));
         }
         return CompletableFuture.supplyAsync(() -> describe(context, request, log), log.loop());
+    }
+
+    @Override
+    public Access<DescribeQuorumRequest, DescribeQuorumResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
     }
 
     @Override

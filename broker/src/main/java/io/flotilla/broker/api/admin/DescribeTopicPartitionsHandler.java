@@ -1,6 +1,9 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.api.security.AllowedOperations;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -51,7 +54,12 @@ public final class DescribeTopicPartitionsHandler
             return CompletableFuture.failedFuture(
                     new ApiException(ErrorCode.INVALID_REQUEST, "The cursor's partition must not be negative"));
         }
-        return CompletableFuture.completedFuture(page(request));
+        return CompletableFuture.completedFuture(page(request, context.permissions()));
+    }
+
+    @Override
+    public Access<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse> access() {
+        return Access.checkedByHandler();
     }
 
     @Override
@@ -67,18 +75,23 @@ public final class DescribeTopicPartitionsHandler
                 .build();
     }
 
-    private DescribeTopicPartitionsResponse page(DescribeTopicPartitionsRequest request) {
+    private DescribeTopicPartitionsResponse page(DescribeTopicPartitionsRequest request, Permissions permissions) {
         MetadataImage image = cluster.image();
         var cursor = request.cursor();
-        Iterator<String> names = names(request, image);
+        Iterator<String> names = names(request, image, permissions);
         int left = Math.max(1, Math.min(maxPartitions, request.responsePartitionLimit()));
         List<Topic> topics = new ArrayList<>();
         Cursor next = null;
         while (next == null && names.hasNext()) {
             String name = names.next();
-            TopicInfo topic = image.topic(name);
+            if (!permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+   topics.add(Topic.builder().name(name).errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()).build());
+   continue;
+   }
+   int operations = permissions.operations(ResourceType.TOPIC, name);
+   TopicInfo topic = image.topic(name);
             if (topic == null) {
-                topics.add(unknown(name));
+                topics.add(unknown(name, operations));
                 continue;
             }
             int first = cursor != null && cursor.topicName().equals(name) ? cursor.partitionIndex() : 0;
@@ -86,7 +99,7 @@ public final class DescribeTopicPartitionsHandler
             if (left == 0) {
                 next = new Cursor(name, first);
             } else {
-                topics.add(described(topic, first, end));
+                topics.add(described(topic, first, end, operations));
                 left -= Math.max(0, end - first);
                 next = end < topic.partitions() ? new Cursor(name, end) : null;
             }
@@ -97,17 +110,17 @@ public final class DescribeTopicPartitionsHandler
                 .build();
     }
 
-    private static Iterator<String> names(DescribeTopicPartitionsRequest request, MetadataImage image) {
+    private static Iterator<String> names(DescribeTopicPartitionsRequest request, MetadataImage image, Permissions permissions) {
         String from = request.cursor() == null ? "" : request.cursor().topicName();
         if (request.topics().isEmpty()) {
-            return image.topicsFrom(from).stream().map(TopicInfo::name).iterator();
+            return image.topicsFrom(from).stream().map(TopicInfo::name).filter(name -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, name)).iterator();
         }
         SortedSet<String> asked = new TreeSet<>();
         request.topics().forEach(topic -> asked.add(topic.name()));
         return asked.tailSet(from).iterator();
     }
 
-    private Topic described(TopicInfo topic, int first, int end) {
+    private Topic described(TopicInfo topic, int first, int end, int operations) {
         List<Partition> partitions = new ArrayList<>(Math.max(0, end - first));
         for (int i = first; i < end; i++) {
             PartitionView view = cluster.partition(topic, i);
@@ -129,17 +142,17 @@ public final class DescribeTopicPartitionsHandler
                 .topicId(topic.id())
                 .isInternal(topic.internal())
                 .partitions(partitions)
-                .topicAuthorizedOperations(AllowedOperations.ON_TOPIC)
+                .topicAuthorizedOperations(operations)
                 .build();
     }
 
-    private static Topic unknown(String name) {
+    private static Topic unknown(String name, int operations) {
         boolean valid = TopicNames.problem(name) == null;
         ErrorCode error = valid ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.INVALID_TOPIC_EXCEPTION;
         return Topic.builder()
                 .name(name)
                 .errorCode(error.code())
-                .topicAuthorizedOperations(AllowedOperations.ON_TOPIC)
+                .topicAuthorizedOperations(operations)
                 .build();
     }
 }

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.LeaderTransfer;
@@ -66,6 +69,18 @@ public final class ElectLeadersHandler implements Handler<ElectLeadersRequest, E
         });
         return CompletableFuture.allOf(awaited.toArray(CompletableFuture[]::new))
                 .thenApply(done -> response(elections, all ? Set.of(ErrorCode.ELECTION_NOT_NEEDED) : Set.of()));
+    }
+
+    @Override
+    public Access<ElectLeadersRequest, ElectLeadersResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(ElectLeadersRequest request, ElectLeadersResponse response) {
+return response.replicaElectionResults().stream().flatMap(topic -> topic.partitionResult().stream()
+   .filter(partition -> partition.errorCode() != ErrorCode.ELECTION_NOT_NEEDED.code())
+   .map(partition -> Change.ofTopic(topic.topic(), "partition " + partition.partitionId(), partition.errorCode()))).toList();
     }
 
     @Override

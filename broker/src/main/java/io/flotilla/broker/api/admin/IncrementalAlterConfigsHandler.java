@@ -1,5 +1,11 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.request.ApiException;
@@ -47,6 +53,27 @@ public final class IncrementalAlterConfigsHandler
         } catch (ApiException refused) {
             return result(resource, refused.error(), refused.getMessage());
         }
+    }
+
+    @Override
+    public Access<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> access() {
+        return Access.each(IncrementalAlterConfigsRequest::resources, (permissions, resource) -> ConfigAccess.check(permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()), (request, part) -> new IncrementalAlterConfigsRequest(part, request.validateOnly()), (a, b) -> new IncrementalAlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
+    }
+
+    @Override
+    public List<Change> changes(IncrementalAlterConfigsRequest request, IncrementalAlterConfigsResponse response) {
+if (request.validateOnly()) { return List.of(); }
+   Map<ConfigResource, List<String>> settings = new HashMap<>();
+   request.resources().forEach(resource -> settings.put(new ConfigResource(resource.resourceType(), resource.resourceName()),
+      resource.configs().stream().map(config -> verb(config.configOperation()) + ConfigAccess.setting(resource.resourceType(), config.name(), config.value())).toList()));
+   return response.responses().stream().map(result -> {
+     ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
+     return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
+   }).toList();
+  }
+
+  private static String verb(byte operation) {
+  return switch (operation) { case 0 -> "set "; case 1 -> "delete "; case 2 -> "append "; case 3 -> "subtract "; default -> "invalid "; };
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -62,6 +64,11 @@ public final class ListConfigResourcesHandler
         }
         return CompletableFuture.completedFuture(
                 ListConfigResourcesResponse.builder().configResources(resources).build());
+    }
+
+    @Override
+    public Access<ListConfigResourcesRequest, ListConfigResourcesResponse> access() {
+        return Access.cluster(Operation.DESCRIBE_CONFIGS);
     }
 
     @Override

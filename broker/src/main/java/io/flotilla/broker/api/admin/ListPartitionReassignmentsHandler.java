@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -12,6 +14,11 @@ public final class ListPartitionReassignmentsHandler
         extends MetadataLeaderHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> {
     public ListPartitionReassignmentsHandler(MetadataLeader leader) {
         super(ApiKey.LIST_PARTITION_REASSIGNMENTS, leader, ClusterController::listReassignments);
+    }
+
+    @Override
+    public Access<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
     }
 
     @Override

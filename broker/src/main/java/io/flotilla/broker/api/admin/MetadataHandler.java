@@ -1,6 +1,13 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.api.security.AllowedOperations;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.security.audit.AuditEvent;
+import java.util.TreeMap;
+import io.flotilla.broker.security.audit.AuditLog;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
@@ -40,9 +47,16 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
     private final ClusterView cluster;
     private final TopicCreator creator;
     private final boolean autoCreate;
+private final AuditLog audit;
 
     /** @param autoCreate whether topics are created for clients that allow it ({@code auto.create.topics.enable}) */
     public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate) {
+   this(cluster, creator, autoCreate, AuditLog.OFF);
+   }
+
+   /** Like the shorter form, and records who had topics created. */
+   public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate, AuditLog audit) {
+   this.audit = audit;
         this.cluster = cluster;
         this.creator = creator;
         this.autoCreate = autoCreate;
@@ -59,19 +73,34 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
             return CompletableFuture.failedFuture(
                     new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, "this broker has no cluster metadata yet"));
         }
-        List<String> missing = autoCreate && request.allowAutoTopicCreation() ? missing(request) : List.of();
+        Map<String, ErrorCode> outcomes = new TreeMap<>();
+   List<String> missing = new ArrayList<>();
+   if (autoCreate && request.allowAutoTopicCreation()) {
+   for (String name : missing(request, context.permissions())) {
+   if (context.permissions().checkCreateTopic(name)) { missing.add(name); } else { outcomes.put(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED); }
+   }
+   }
         if (missing.isEmpty()) {
-            return CompletableFuture.completedFuture(answer(context, request, Map.of()));
+            return CompletableFuture.completedFuture(answer(context, request, outcomes));
         }
         return creator.create(missing.stream().map(TopicCreator::withDefaults).toList())
-                .thenApply(created -> answer(context, request, created));
+                .thenApply(created -> {
+   created.forEach((name, error) -> audit.record(new AuditEvent.Changed(context.caller(api()), Change.ofTopic(name, "automatic creation", error.code()))));
+   outcomes.putAll(created);
+   return answer(context, request, outcomes);
+   });
+    }
+
+    @Override
+    public Access<MetadataRequest, MetadataResponse> access() {
+        return Access.checkedByHandler();
     }
 
     @Override
     public MetadataResponse error(RequestContext context, MetadataRequest request, ErrorCode error, String message) {
         List<MetadataResponse.Topic> topics = new ArrayList<>();
         if (request.topics() != null) {
-            request.topics().forEach(topic -> topics.add(failed(context, request, topic, error)));
+            request.topics().forEach(topic -> topics.add(failed(context, topic, error).build()));
         }
         return MetadataResponse.builder().topics(topics).errorCode(error.code()).build();
     }
@@ -90,7 +119,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         return false;
     }
 
-    private List<String> missing(MetadataRequest request) {
+    private List<String> missing(MetadataRequest request, Permissions permissions) {
         if (request.topics() == null) {
             return List.of();
         }
@@ -99,7 +128,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
                 .filter(topic -> !byId(topic) && topic.name() != null)
                 .map(MetadataRequest.Topic::name)
                 .filter(name -> image.topic(name) == null && TopicNames.problem(name) == null)
-                .distinct()
+                .filter(name -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, name)).distinct()
                 .toList();
     }
 
@@ -108,19 +137,24 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         MetadataImage image = cluster.image();
         List<MetadataResponse.Topic> topics = new ArrayList<>();
         if (asksForAll(context, request)) {
-            image.topics().forEach(topic -> topics.add(described(context, request, topic)));
+            image.topics().stream().filter(topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())).forEach(topic -> topics.add(described(context, request, topic)));
         } else {
             for (MetadataRequest.Topic asked : new LinkedHashSet<>(request.topics())) {
                 TopicInfo topic = byId(asked) ? image.topic(asked.topicId()) : named(image, asked.name());
-                topics.add(
+                String name = topic != null ? topic.name() : byId(asked) ? null : asked.name();
+   if (name != null && !context.permissions().check(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+   topics.add(failed(context, asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED).build());
+   continue;
+   }
+   topics.add(
                         topic != null
                                 ? described(context, request, topic)
-                                : failed(context, request, asked, reason(asked, created)));
+                                : withOperations(context, request, name, failed(context, asked, reason(asked, created))));
             }
         }
         MetadataResponse.Builder answer = MetadataResponse.builder();
         if (request.includeClusterAuthorizedOperations()) {
-            answer.clusterAuthorizedOperations(AllowedOperations.ON_CLUSTER);
+            answer.clusterAuthorizedOperations(context.permissions().clusterOperations());
         }
         return answer.brokers(BrokerInfo.reachedThrough(context.listener(), cluster.aliveBrokers(image)).stream()
                         .map(broker ->
@@ -170,12 +204,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
                     view.inSync(),
                     view.offline()));
         }
-        return allowed(request)
-                .name(topic.name())
-                .topicId(topic.id())
-                .isInternal(topic.internal())
-                .partitions(partitions)
-                .build();
+        return withOperations(context, request, topic.name(), MetadataResponse.Topic.builder().name(topic.name()).topicId(topic.id()).isInternal(topic.internal()).partitions(partitions));
     }
 
     /** A leader without the listener that the client uses is no leader for that client. */
@@ -190,22 +219,19 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         return context.apiVersion() >= LISTENER_ERRORS ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.LEADER_NOT_AVAILABLE;
     }
 
-    private static MetadataResponse.Topic failed(
-            RequestContext context, MetadataRequest request, MetadataRequest.Topic asked, ErrorCode error) {
+    private static MetadataResponse.Topic.Builder failed(RequestContext context, MetadataRequest.Topic asked, ErrorCode error) {
         boolean nullable = context.apiVersion() >= NULLABLE_NAMES;
-        return allowed(request)
+        return MetadataResponse.Topic.builder()
                 .errorCode(error.code())
                 .name(asked.name() == null && !nullable ? "" : asked.name())
-                .topicId(asked.topicId())
-                .build();
+                .topicId(asked.topicId());
     }
 
     /** With what is allowed, if asked for; on missing topics too, as in Kafka: clients read it before the error. */
-    private static MetadataResponse.Topic.Builder allowed(MetadataRequest request) {
-        MetadataResponse.Topic.Builder topic = MetadataResponse.Topic.builder();
+    private static MetadataResponse.Topic withOperations(RequestContext context, MetadataRequest request, String name, MetadataResponse.Topic.Builder topic) {
         if (request.includeTopicAuthorizedOperations()) {
-            topic.topicAuthorizedOperations(AllowedOperations.ON_TOPIC);
-        }
-        return topic;
+            topic.topicAuthorizedOperations(context.permissions().operations(ResourceType.TOPIC, name == null ? "" : name));
+}
+return topic.build();
     }
 }

@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import java.util.List;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -15,6 +19,16 @@ public final class UnregisterBrokerHandler
         extends MetadataLeaderHandler<UnregisterBrokerRequest, UnregisterBrokerResponse> {
     public UnregisterBrokerHandler(MetadataLeader leader) {
         super(ApiKey.UNREGISTER_BROKER, leader, ClusterController::unregisterBroker);
+    }
+
+    @Override
+    public Access<UnregisterBrokerRequest, UnregisterBrokerResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(UnregisterBrokerRequest request, UnregisterBrokerResponse response) {
+return List.of(Change.ofCluster("broker " + request.brokerId(), response.errorCode()));
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.security.acl.Operation;
+import java.util.List;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -13,6 +17,17 @@ import org.jspecify.annotations.NullMarked;
 public final class UpdateFeaturesHandler extends MetadataLeaderHandler<UpdateFeaturesRequest, UpdateFeaturesResponse> {
     public UpdateFeaturesHandler(MetadataLeader leader) {
         super(ApiKey.UPDATE_FEATURES, leader, ClusterController::updateFeatures);
+    }
+
+    @Override
+    public Access<UpdateFeaturesRequest, UpdateFeaturesResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(UpdateFeaturesRequest request, UpdateFeaturesResponse response) {
+if (request.validateOnly()) { return List.of(); }
+  return request.featureUpdates().stream().map(update -> Change.ofCluster(update.feature() + "=" + update.maxVersionLevel(), response.errorCode())).toList();
     }
 
     @Override

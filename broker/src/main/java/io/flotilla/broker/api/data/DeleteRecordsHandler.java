@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -86,6 +90,17 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
 
     private static DeleteRecordsResponse response(List<DeleteRecordsResponse.Topic> topics) {
         return DeleteRecordsResponse.builder().topics(topics).build();
+    }
+
+    @Override
+    public Access<DeleteRecordsRequest, DeleteRecordsResponse> access() {
+        return Access.each(DeleteRecordsRequest::topics, Access.right(Operation.DELETE, ResourceType.TOPIC, DeleteRecordsRequest.Topic::name), (request, part) -> new DeleteRecordsRequest(part, request.timeoutMs()), (a, b) -> new DeleteRecordsResponse(0, Access.concat(a.topics(), b.topics())));
+    }
+
+    @Override
+    public List<Change> changes(DeleteRecordsRequest request, DeleteRecordsResponse response) {
+return response.topics().stream().flatMap(topic -> topic.partitions().stream()
+   .map(partition -> Change.ofTopic(topic.name(), "partition " + partition.partitionIndex() + " starts at offset " + partition.lowWatermark(), partition.errorCode()))).toList();
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.Replica;
@@ -82,6 +85,11 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
 
     private static DescribeProducersResponse response(List<DescribeProducersResponse.Topic> topics) {
         return DescribeProducersResponse.builder().topics(topics).build();
+    }
+
+    @Override
+    public Access<DescribeProducersRequest, DescribeProducersResponse> access() {
+        return Access.each(DescribeProducersRequest::topics, Access.right(Operation.READ, ResourceType.TOPIC, DescribeProducersRequest.Topic::name), (request, part) -> new DescribeProducersRequest(part), (a, b) -> new DescribeProducersResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -47,8 +49,7 @@ final class Fetch {
      */
     Fetch(
             EventLoop loop,
-            Partitions partitions,
-            List<FetchSession.Wanted> wanted,
+            Partitions partitions, Permissions permissions, List<FetchSession.Wanted> wanted,
             NodeSet nearer,
             Limits limits,
             long nowNanos) {
@@ -60,15 +61,17 @@ final class Fetch {
         this.timeUp = limits.maxWaitMs() <= 0;
         MetadataImage image = partitions.image();
         TopicInfo topic = null;
+boolean allowed = false;
         FetchSession.Key last = null;
         for (FetchSession.Wanted partition : wanted) {
             FetchSession.Key key = partition.key;
             boolean byId = !Message.ZERO_UUID.equals(key.topicId());
             if (last == null || !last.isOfTopic(key)) {
                 topic = Partitions.topic(image, key.topic(), key.topicId());
+allowed = Partitions.allows(permissions, Operation.READ, topic, key.topic(), byId);
             }
             last = key;
-            parts.add(new FetchPart(partition, partitions.find(topic, byId, key.partition()), limits.readCommitted()));
+            parts.add(new FetchPart(partition, allowed ? partitions.find(topic, byId, key.partition()) : Partitions.Found.DENIED, limits.readCommitted()));
         }
         if (!timeUp) {
             timer = loop.schedule(this::timeIsUp, limits.maxWaitMs());

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.request.ApiException;
@@ -57,7 +58,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             throw new ApiException(ErrorCode.INVALID_REQUEST, "replicas are replicated by Raft, not by Fetch");
         }
         boolean readCommitted = IsolationLevel.isReadCommitted(request.isolationLevel());
-        FetchSessions.Opened found = sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS);
+        FetchSessions.Opened found = sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, context.principal());
         if (found instanceof FetchSessions.Opened.Session opened) {
             List<FetchSession.Wanted> wanted = opened.session().wanted();
             int maxBytes = Math.max(1, Math.min(request.maxBytes(), fetchMaxBytes)); // one batch is sent in any case
@@ -67,7 +68,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                     Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs(),
                     readCommitted);
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
-            return new Fetch(context.loop(), partitions, wanted, nearer, limits, clock.nanoTime())
+            return new Fetch(context.loop(), partitions, context.permissions(), wanted, nearer, limits, clock.nanoTime())
                     .run(context.apiVersion())
                     .thenApply(answers -> respond(context, opened, wanted, answers));
         }
@@ -140,6 +141,12 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             }
         }
         return endpoints == null ? List.of() : List.copyOf(endpoints.values());
+    }
+
+    /** Each fetch checks all topics of its session again, so a revoked right ends a running consumer. */
+    @Override
+    public Access<FetchRequest, FetchResponse> access() {
+        return Access.checkedByHandler();
     }
 
     @Override

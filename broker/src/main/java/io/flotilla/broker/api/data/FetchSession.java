@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import java.util.LinkedHashMap;
@@ -50,17 +51,23 @@ final class FetchSession {
 
     private final int id;
     private final boolean byId;
+private final Principal owner;
     private final Map<Key, Wanted> wanted = new LinkedHashMap<>();
     private final AtomicBoolean busy = new AtomicBoolean();
     private int nextEpoch = 1;
     private volatile long lastUsedNanos;
 
-    FetchSession(int id, boolean byId) {
+    FetchSession(int id, boolean byId, Principal owner) {
+this.owner = owner;
         this.id = id;
         this.byId = byId;
     }
 
-    int id() {
+    Principal owner() {
+return owner;
+}
+
+int id() {
         return id;
     }
 

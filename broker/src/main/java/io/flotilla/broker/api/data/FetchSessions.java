@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
@@ -55,12 +56,13 @@ public final class FetchSessions {
      * Finds or makes the session of a request and takes over what the request changes. {@link #close} it afterwards.
      *
      * @param byId whether the request names topics by their ids
+     * @param principal who fetches; the sessions of others do not exist for it
      */
-    Opened open(FetchRequest request, boolean byId) {
+    Opened open(FetchRequest request, boolean byId, Principal principal) {
         if (request.sessionEpoch() == FINAL_EPOCH || request.sessionEpoch() == INITIAL_EPOCH) {
-            sessions.remove(request.sessionId());
+            sessions.computeIfPresent(request.sessionId(), (id, old) -> old.owner().equals(principal) ? null : old);
             boolean keep = request.sessionEpoch() == INITIAL_EPOCH && makeRoom();
-            FetchSession session = new FetchSession(keep ? newId() : NO_SESSION, byId);
+            FetchSession session = new FetchSession(keep ? newId() : NO_SESSION, byId, principal);
             session.enter(clock.nanoTime());
             session.update(request);
             if (keep) {
@@ -69,7 +71,7 @@ public final class FetchSessions {
             return new Opened.Session(session, false, session.id());
         }
         FetchSession session = sessions.get(request.sessionId());
-        if (session == null) {
+        if (session == null || !session.owner().equals(principal)) {
             return new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
         if (session.byId() != byId) {

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.Replica;
@@ -173,6 +176,11 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
 
     private static ListOffsetsResponse response(List<ListOffsetsResponse.Topic> topics) {
         return ListOffsetsResponse.builder().topics(topics).build();
+    }
+
+    @Override
+    public Access<ListOffsetsRequest, ListOffsetsResponse> access() {
+        return Access.each(ListOffsetsRequest::topics, Access.right(Operation.DESCRIBE, ResourceType.TOPIC, ListOffsetsRequest.Topic::name), (request, part) -> new ListOffsetsRequest(request.replicaId(), request.isolationLevel(), part, request.timeoutMs()), (a, b) -> new ListOffsetsResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override

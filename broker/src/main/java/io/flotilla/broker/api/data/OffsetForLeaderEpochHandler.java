@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.Replica;
@@ -99,6 +102,11 @@ public final class OffsetForLeaderEpochHandler
 
     private static OffsetForLeaderEpochResponse response(List<OffsetForLeaderEpochResponse.Topic> topics) {
         return OffsetForLeaderEpochResponse.builder().topics(topics).build();
+    }
+
+    @Override
+    public Access<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> access() {
+        return Access.each(OffsetForLeaderEpochRequest::topics, (permissions, topic) -> permissions.hasOnCluster(Operation.CLUSTER_ACTION) || permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic.topic()) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED, (request, part) -> new OffsetForLeaderEpochRequest(request.replicaId(), part), (a, b) -> new OffsetForLeaderEpochResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.LeaderTable;
@@ -32,7 +35,10 @@ public final class Partitions {
      * @param replica the replica here; null when there is an error
      * @param error NONE when there is a replica here that works
      */
-    public record Found(PartitionId id, Replica replica, ErrorCode error) {}
+    public record Found(PartitionId id, Replica replica, ErrorCode error) {
+   /** A partition of a topic that the client may not use, whether or not it exists. */
+   static final Found DENIED = new Found(null, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+   }
 
     /** The newest image, for look-ups that belong together. */
     public MetadataImage image() {
@@ -42,6 +48,15 @@ public final class Partitions {
     /** Finds a topic by id where the request has one, else by name; null when unknown. */
     public static TopicInfo topic(MetadataImage image, String name, UUID id) {
         return Message.ZERO_UUID.equals(id) ? image.topic(name) : image.topic(id);
+    }
+
+    /**
+     * Checks a right on a topic that a request names by name or by id. An unknown id passes: it has no name that ACLs could protect.
+     *
+     * @param topic as found above
+     */
+    public static boolean allows(Permissions permissions, Operation operation, TopicInfo topic, String name, boolean byId) {
+        return topic == null && byId || permissions.check(operation, ResourceType.TOPIC, topic == null ? name : topic.name());
     }
 
     /**

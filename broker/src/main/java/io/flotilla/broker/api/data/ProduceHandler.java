@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
@@ -77,9 +81,10 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         for (ProduceRequest.Topic topic : request.topicData()) {
             TopicInfo info = Partitions.topic(image, topic.name(), topic.topicId());
             boolean byId = !Message.ZERO_UUID.equals(topic.topicId());
-            boolean forbidden = info != null && info.internal() && !ADMIN_CLIENT_ID.equals(context.clientId());
+            boolean allowed = Partitions.allows(context.permissions(), Operation.WRITE, info, topic.name(), byId);
+boolean forbidden = info != null && info.internal() && !ADMIN_CLIENT_ID.equals(context.clientId());
             for (ProduceRequest.Partition partition : topic.partitionData()) {
-                Partitions.Found found = forbidden
+                Partitions.Found found = !allowed ? Partitions.Found.DENIED : forbidden
                         ? new Partitions.Found(null, null, ErrorCode.INVALID_TOPIC_EXCEPTION)
                         : partitions.find(info, byId, partition.index());
                 produce(context, partition, found, deadline, slot++, answers);
@@ -154,7 +159,26 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         return null;
     }
 
+    /** The batches say whether a write is transactional (CVE-2018-17196). The handler checks the topics. */
     @Override
+    public Access<ProduceRequest, ProduceResponse> access() {
+        return Access.require(ProduceHandler::checkTransactionalId);
+    }
+
+    private static ErrorCode checkTransactionalId(Permissions permissions, ProduceRequest request) {
+   for (ProduceRequest.Topic topic : request.topicData()) {
+   for (ProduceRequest.Partition partition : topic.partitionData()) {
+   ByteBuf records = partition.records();
+   if (records != null && records.readableBytes() >= RecordBatch.HEADER_BYTES && new RecordBatch().wrap(records, records.readerIndex()).isTransactional()) {
+   String id = request.transactionalId();
+   return id != null && permissions.check(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, id) ? ErrorCode.NONE : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+   }
+   }
+   }
+   return ErrorCode.NONE;
+   }
+
+   @Override
     public ProduceResponse error(RequestContext context, ProduceRequest request, ErrorCode error, String message) {
         if (request.acks() == 0) {
             return null;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.request.Handler;
@@ -52,6 +53,11 @@ public final class ProduceRounds implements Handler<ProduceRequest, ProduceRespo
     public ApiKey api() {
         return handler.api();
     }
+
+@Override
+public Access<ProduceRequest, ProduceResponse> access() {
+return handler.access();
+}
 
     @Override
     public CompletableFuture<ProduceResponse> handle(RequestContext context, ProduceRequest request) {

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -27,6 +30,11 @@ public final class ConsumerGroupHeartbeatHandler
         return CompletableFuture.failedFuture(new ApiException(
                 ErrorCode.UNSUPPORTED_VERSION,
                 "The new group protocol is not supported by this broker yet; set group.protocol=classic"));
+    }
+
+    @Override
+    public Access<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> access() {
+        return Access.resource(Operation.READ, ResourceType.GROUP, ConsumerGroupHeartbeatRequest::groupId);
     }
 
     @Override

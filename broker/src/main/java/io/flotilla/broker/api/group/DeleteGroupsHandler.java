@@ -1,5 +1,10 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import java.util.List;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.request.Handler;
@@ -33,6 +38,16 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
                                 error -> result(id, error)))
                 .thenApply(results ->
                         DeleteGroupsResponse.builder().results(results).build());
+    }
+
+    @Override
+    public Access<DeleteGroupsRequest, DeleteGroupsResponse> access() {
+        return Access.each(DeleteGroupsRequest::groupsNames, Access.right(Operation.DELETE, ResourceType.GROUP, id -> id), (request, part) -> new DeleteGroupsRequest(part), (a, b) -> new DeleteGroupsResponse(0, Access.concat(a.results(), b.results())));
+    }
+
+    @Override
+    public List<Change> changes(DeleteGroupsRequest request, DeleteGroupsResponse response) {
+return response.results().stream().map(group -> new Change(ResourceType.GROUP.name(), group.groupId(), "", group.errorCode())).toList();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
-import io.flotilla.broker.api.security.AllowedOperations;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupDescription;
 import io.flotilla.broker.request.Handler;
@@ -34,10 +36,15 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
                         request.groups(),
                         id -> GroupCalls.part(
                                 coordinators.read(id, machine -> machine.describe(id)),
-                                found -> found == null ? missing(context, request, id) : described(request, found),
+                                found -> found == null ? missing(context, request, id) : described(context, request, found),
                                 error -> failed(id, error)))
                 .thenApply(groups ->
                         DescribeGroupsResponse.builder().groups(groups).build());
+    }
+
+    @Override
+    public Access<DescribeGroupsRequest, DescribeGroupsResponse> access() {
+        return Access.each(DescribeGroupsRequest::groups, Access.right(Operation.DESCRIBE, ResourceType.GROUP, id -> id), (request, part) -> new DescribeGroupsRequest(part, request.includeAuthorizedOperations()), (a, b) -> new DescribeGroupsResponse(0, Access.concat(a.groups(), b.groups())));
     }
 
     @Override
@@ -48,7 +55,7 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
                 .build();
     }
 
-    private static DescribeGroupsResponse.Group described(DescribeGroupsRequest request, GroupDescription group) {
+    private static DescribeGroupsResponse.Group described(RequestContext context, DescribeGroupsRequest request, GroupDescription group) {
         DescribeGroupsResponse.Group.Builder described = DescribeGroupsResponse.Group.builder()
                 .groupId(group.groupId())
                 .groupState(group.state().label())
@@ -65,7 +72,7 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
                                 .build())
                         .toList());
         if (request.includeAuthorizedOperations()) {
-            described.authorizedOperations(AllowedOperations.ON_GROUP);
+            described.authorizedOperations(context.permissions().operations(ResourceType.GROUP, group.groupId()));
         }
         return described.build();
     }
@@ -77,7 +84,8 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
         if (context.apiVersion() >= NOT_FOUND_SINCE) {
             missing.errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code()).errorMessage("Group " + id + " not found.");
         } else if (request.includeAuthorizedOperations()) {
-            missing.authorizedOperations(AllowedOperations.ON_GROUP); // Without an error, clients expect them.
+            // Without an error, clients expect them.
+missing.authorizedOperations(context.permissions().operations(ResourceType.GROUP, id));
         }
         return missing.build();
     }

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.CoordinatorException;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.BrokerInfo;
@@ -49,6 +52,11 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     }
 
     @Override
+    public Access<FindCoordinatorRequest, FindCoordinatorResponse> access() {
+        return Access.checkedByHandler();
+    }
+
+    @Override
     public FindCoordinatorResponse error(
             RequestContext context, FindCoordinatorRequest request, ErrorCode error, String message) {
         if (context.apiVersion() >= SEVERAL_KEYS_SINCE) {
@@ -62,6 +70,10 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     }
 
     private FindCoordinatorResponse.Coordinator find(RequestContext context, byte type, String key) {
+   ResourceType resource = type == TRANSACTION ? ResourceType.TRANSACTIONAL_ID : ResourceType.GROUP;
+   if (!context.permissions().check(Operation.DESCRIBE, resource, key)) {
+   return nowhere(key, resource.denial(), resource.denial().message());
+   }
         if (type == TRANSACTION) {
             return nowhere(key, noTransactions(context), "transactions are not supported by this broker yet");
         }

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.MemberIdentity;
 import io.flotilla.broker.request.Handler;
@@ -34,6 +37,11 @@ public final class HeartbeatHandler implements Handler<HeartbeatRequest, Heartbe
     }
 
     /** While the coordinator is loading nobody's session runs: all is well, and clients expect no other word for it. */
+    @Override
+    public Access<HeartbeatRequest, HeartbeatResponse> access() {
+        return Access.resource(Operation.READ, ResourceType.GROUP, HeartbeatRequest::groupId);
+    }
+
     @Override
     public HeartbeatResponse error(RequestContext context, HeartbeatRequest request, ErrorCode error, String message) {
         return response(error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : error);

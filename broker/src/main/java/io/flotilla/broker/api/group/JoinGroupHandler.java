@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.JoinCommand;
 import io.flotilla.broker.group.JoinResult;
@@ -52,6 +55,11 @@ public final class JoinGroupHandler implements Handler<JoinGroupRequest, JoinGro
         return GroupCalls.reply(
                 coordinators.submit(request.groupId(), machine -> machine.join(command)),
                 result -> response(context, result));
+    }
+
+    @Override
+    public Access<JoinGroupRequest, JoinGroupResponse> access() {
+        return Access.resource(Operation.READ, ResourceType.GROUP, JoinGroupRequest::groupId);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.EachResult;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.MemberIdentity;
@@ -45,6 +48,11 @@ public final class LeaveGroupHandler implements Handler<LeaveGroupRequest, Leave
         return GroupCalls.reply(
                 coordinators.submit(request.groupId(), machine -> machine.leave(request.groupId(), leaving, reason)),
                 result -> several ? severalLeft(leaving, result) : oneLeft(result));
+    }
+
+    @Override
+    public Access<LeaveGroupRequest, LeaveGroupResponse> access() {
+        return Access.resource(Operation.READ, ResourceType.GROUP, LeaveGroupRequest::groupId);
     }
 
     @Override

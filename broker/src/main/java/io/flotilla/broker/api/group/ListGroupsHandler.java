@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.ListedGroup;
@@ -31,18 +35,25 @@ public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListG
 
     @Override
     public CompletableFuture<ListGroupsResponse> handle(RequestContext context, ListGroupsRequest request) {
-        return GroupCalls.reply(coordinators.readAll(GroupMachine::list), lists -> {
+        Permissions permissions = context.permissions();
+boolean seesAll = permissions.hasOnCluster(Operation.DESCRIBE);
+return GroupCalls.reply(coordinators.readAll(GroupMachine::list), lists -> {
             List<ListGroupsResponse.Group> groups = new ArrayList<>();
             for (List<ListedGroup> list : lists) {
                 for (ListedGroup group : list) {
                     if (passes(TYPE, request.typesFilter())
-                            && passes(group.state().label(), request.statesFilter())) {
+                            && passes(group.state().label(), request.statesFilter()) && (seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))) {
                         groups.add(listed(group));
                     }
                 }
             }
             return ListGroupsResponse.builder().groups(groups).build();
         });
+    }
+
+    @Override
+    public Access<ListGroupsRequest, ListGroupsResponse> access() {
+        return Access.checkedByHandler();
     }
 
     @Override

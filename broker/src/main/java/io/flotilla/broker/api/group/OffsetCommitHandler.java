@@ -1,5 +1,9 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.CommitCommand.OffsetToCommit;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -57,17 +61,21 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         MetadataImage image = metadata.image();
         List<TopicInfo> known = new ArrayList<>(request.topics().size());
-        List<OffsetToCommit> offsets = new ArrayList<>();
+        List<ErrorCode> missing = new ArrayList<>(request.topics().size());
+ErrorCode unknownTopic = byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+List<OffsetToCommit> offsets = new ArrayList<>();
         for (OffsetCommitRequest.Topic asked : request.topics()) {
             TopicInfo topic = byId ? image.topic(asked.topicId()) : image.topic(asked.name());
-            known.add(topic);
+            boolean allowed = Partitions.allows(context.permissions(), Operation.READ, topic, asked.name(), byId);
+   topic = allowed ? topic : null;
+   known.add(topic);
+   missing.add(allowed ? unknownTopic : ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             for (OffsetCommitRequest.Partition partition : asked.partitions()) {
                 if (exists(topic, partition)) {
                     offsets.add(toCommit(topic, partition));
                 }
             }
         }
-        ErrorCode unknownTopic = byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         CommitCommand command = new CommitCommand(
                 request.groupId(),
                 new MemberIdentity(request.memberId(), request.groupInstanceId()),
@@ -81,7 +89,13 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
                 coordinators
                         .submit(request.groupId(), machine -> machine.commit(command))
                         .thenCompose(results -> caughtUp.get().handle((nothing, failure) -> results)),
-                results -> response(request, known, results, unknownTopic));
+                results -> response(request, known, results, missing));
+    }
+
+    /** The handler checks the topics, which a request may name by id. */
+    @Override
+    public Access<OffsetCommitRequest, OffsetCommitResponse> access() {
+        return Access.resource(Operation.READ, ResourceType.GROUP, OffsetCommitRequest::groupId);
     }
 
     @Override
@@ -107,16 +121,20 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
                 partition.committedMetadata());
     }
 
-    /** @param results of the partitions that exist, in the order asked */
+    /**
+ * @param known for each topic asked; null if it is unknown or denied
+ * @param results of the partitions that exist, in the order asked
+ * @param missing for each topic asked, its error if it is not known
+ */
     private OffsetCommitResponse response(
-            OffsetCommitRequest request, List<TopicInfo> known, List<ErrorCode> results, ErrorCode unknownTopic) {
+            OffsetCommitRequest request, List<TopicInfo> known, List<ErrorCode> results, List<ErrorCode> missing) {
         MetadataImage image = metadata.image();
         Iterator<ErrorCode> next = results.iterator();
         List<OffsetCommitResponse.Topic> topics = new ArrayList<>(known.size());
         for (int i = 0; i < known.size(); i++) {
             TopicInfo topic = known.get(i);
             boolean isGone = topic == null || image.topic(topic.id()) == null;
-            ErrorCode unknown = isGone ? unknownTopic : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+            ErrorCode unknown = isGone ? missing.get(i) : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
             topics.add(topic(request.topics().get(i), partition -> {
                 ErrorCode result = exists(topic, partition) ? next.next() : unknown;
                 return isGone ? unknown : result;

@@ -1,5 +1,11 @@
 package io.flotilla.broker.api.group;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -35,8 +41,8 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
     public CompletableFuture<OffsetDeleteResponse> handle(RequestContext context, OffsetDeleteRequest request) {
         MetadataImage image = metadata.image();
         List<TopicPartition> partitions = new ArrayList<>();
-        for (OffsetDeleteRequest.Topic asked : request.topics()) {
-            TopicInfo topic = image.topic(asked.name());
+        Set<String> denied = request.topics().stream().map(OffsetDeleteRequest.Topic::name).filter(name -> !context.permissions().check(Operation.READ, ResourceType.TOPIC, name)).collect(Collectors.toSet());
+   for (OffsetDeleteRequest.Topic asked : request.topics()) { TopicInfo topic = denied.contains(asked.name()) ? null : image.topic(asked.name());
             asked.partitions().stream()
                     .filter(partition -> exists(topic, partition))
                     .forEach(partition ->
@@ -45,8 +51,21 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
         return GroupCalls.reply(
                 coordinators.submit(request.groupId(), machine -> machine.deleteOffsets(request.groupId(), partitions)),
                 result -> result.error() == ErrorCode.NONE
-                        ? response(request, image, result.each())
+                        ? response(request, image, denied, result.each())
                         : error(context, request, result.error(), null));
+    }
+
+    /** The handler checks the topics. */
+    @Override
+    public Access<OffsetDeleteRequest, OffsetDeleteResponse> access() {
+        return Access.resource(Operation.DELETE, ResourceType.GROUP, OffsetDeleteRequest::groupId);
+    }
+
+    @Override
+    public List<Change> changes(OffsetDeleteRequest request, OffsetDeleteResponse response) {
+List<Change> changes = new ArrayList<>();
+   response.topics().forEach(topic -> topic.partitions().forEach(partition -> changes.add(new Change(ResourceType.GROUP.name(), request.groupId(), "offset of " + topic.name() + "-" + partition.partitionIndex(), partition.errorCode()))));
+   return changes.isEmpty() ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode())) : changes;
     }
 
     @Override
@@ -61,19 +80,20 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
 
     /** @param results of the partitions that exist, in the order asked */
     private static OffsetDeleteResponse response(
-            OffsetDeleteRequest request, MetadataImage image, List<ErrorCode> results) {
+            OffsetDeleteRequest request, MetadataImage image, Set<String> denied, List<ErrorCode> results) {
         Iterator<ErrorCode> next = results.iterator();
         List<OffsetDeleteResponse.Topic> topics = new ArrayList<>();
         for (OffsetDeleteRequest.Topic asked : request.topics()) {
-            TopicInfo topic = image.topic(asked.name());
+            boolean isDenied = denied.contains(asked.name());
+TopicInfo topic = isDenied ? null : image.topic(asked.name());
+ErrorCode missing = isDenied ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
             topics.add(OffsetDeleteResponse.Topic.builder()
                     .name(asked.name())
                     .partitions(asked.partitions().stream()
                             .map(partition -> OffsetDeleteResponse.Partition.builder()
                                     .partitionIndex(partition.partitionIndex())
                                     .errorCode((exists(topic, partition)
-                                                    ? next.next()
-                                                    : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+                                                    ? next.next() : missing)
                                             .code())
                                     .build())
                             .toList())

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.MemberIdentity;
 import io.flotilla.broker.group.SyncCommand;
@@ -51,6 +54,11 @@ public final class SyncGroupHandler implements Handler<SyncGroupRequest, SyncGro
      * A coordinator that is loading knows nothing of the rebalance: the member has to join again. Clients do not expect to be
      * told of the loading here, and give up.
      */
+    @Override
+    public Access<SyncGroupRequest, SyncGroupResponse> access() {
+        return Access.resource(Operation.READ, ResourceType.GROUP, SyncGroupRequest::groupId);
+    }
+
     @Override
     public SyncGroupResponse error(RequestContext context, SyncGroupRequest request, ErrorCode error, String message) {
         ErrorCode told = error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.REBALANCE_IN_PROGRESS : error;

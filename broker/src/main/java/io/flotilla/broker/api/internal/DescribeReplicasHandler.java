@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
@@ -79,6 +81,11 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .peers(peers(image, silences))
                         .replicas(described)
                         .build());
+    }
+
+    @Override
+    public Access<DescribeReplicasRequest, DescribeReplicasResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
     }
 
     @Override

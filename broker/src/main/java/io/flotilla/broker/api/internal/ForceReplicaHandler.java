@@ -1,5 +1,11 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.security.acl.Operation;
+import java.util.List;
+import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
@@ -105,6 +111,18 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
             }
             return true;
         });
+    }
+
+    @Override
+    public Access<ForceReplicaRequest, ForceReplicaResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(ForceReplicaRequest request, ForceReplicaResponse response) {
+TopicInfo topic = image.get().topic(request.topicId());
+  String unknown = request.topicId().equals(PartitionId.METADATA.topicId()) ? "__cluster_metadata" : Identifiers.text(request.topicId());
+  return List.of(Change.ofTopic(topic == null ? unknown : topic.name(), "unsafe recovery of partition " + request.partition(), response.errorCode()));
     }
 
     @Override

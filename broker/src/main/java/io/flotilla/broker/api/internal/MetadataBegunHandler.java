@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -31,6 +33,11 @@ public final class MetadataBegunHandler implements Handler<MetadataBegunRequest,
     @Override
     public CompletableFuture<MetadataBegunResponse> handle(RequestContext context, MetadataBegunRequest request) {
         return begun.get().thenApply(known -> new MetadataBegunResponse(ErrorCode.NONE.code(), known));
+    }
+
+    @Override
+    public Access<MetadataBegunRequest, MetadataBegunResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
     }
 
     @Override

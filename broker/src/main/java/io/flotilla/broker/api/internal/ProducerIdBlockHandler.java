@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.ClusterController;
@@ -14,6 +16,11 @@ public final class ProducerIdBlockHandler
         extends MetadataLeaderHandler<ProducerIdBlockRequest, ProducerIdBlockResponse> {
     public ProducerIdBlockHandler(MetadataLeader leader) {
         super(ApiKey.PRODUCER_ID_BLOCK, leader, ClusterController::allocateProducerIds);
+    }
+
+    @Override
+    public Access<ProducerIdBlockRequest, ProducerIdBlockResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.RangeChecksums;
@@ -47,6 +49,11 @@ public final class RangeChecksumHandler implements Handler<RangeChecksumRequest,
                     error(context, request, ErrorCode.NOT_LEADER_OR_FOLLOWER, "no replica is open here"));
         }
         return PartitionCalls.ask(replica, () -> RangeChecksums.of(replica, request, blocking));
+    }
+
+    @Override
+    public Access<RangeChecksumRequest, RangeChecksumResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
@@ -64,6 +66,11 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
             return error(ErrorCode.REPLICA_NOT_AVAILABLE);
         }
         return error(ErrorCode.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Override
+    public Access<ReadCommittedRequest, ReadCommittedResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.ClusterController;
@@ -13,6 +15,11 @@ import io.flotilla.wire.message.RegisterBrokerResponse;
 public final class RegisterBrokerHandler extends MetadataLeaderHandler<RegisterBrokerRequest, RegisterBrokerResponse> {
     public RegisterBrokerHandler(MetadataLeader leader) {
         super(ApiKey.REGISTER_BROKER, leader, ClusterController::registerBroker);
+    }
+
+    @Override
+    public Access<RegisterBrokerRequest, RegisterBrokerResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
     }
 
     @Override

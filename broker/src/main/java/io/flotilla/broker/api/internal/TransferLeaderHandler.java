@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.internal;
 
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
@@ -48,6 +50,11 @@ public final class TransferLeaderHandler
     public CompletableFuture<TransferLeaderResponse> handle(RequestContext context, TransferLeaderRequest request) {
         return transferHere(new PartitionId(request.topicId(), request.partition()), request.target())
                 .thenApply(TransferLeaderHandler::response);
+    }
+
+    @Override
+    public Access<TransferLeaderRequest, TransferLeaderResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
     }
 
     @Override

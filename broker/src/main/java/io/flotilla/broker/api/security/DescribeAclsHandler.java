@@ -1,35 +1,81 @@
 package io.flotilla.broker.api.security;
 
-import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.request.Handler;
+import java.util.TreeMap;
+import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.metadata.MetadataCache;
+import java.util.Map;
+import java.util.List;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.DescribeAclsRequest;
 import io.flotilla.wire.message.DescribeAclsResponse;
+import io.flotilla.wire.message.DescribeAclsRequest;
 import java.util.concurrent.CompletableFuture;
+import io.flotilla.broker.config.AuthorizerProperties;
+import java.util.ArrayList;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.security.acl.AclFilter;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.request.Access;
 
-/**
- * DescribeAcls (29), versions 1 to 3: there are none, as everybody may do everything, and whoever asks is told so, as by a Kafka without an
- * authorizer. Programs that copy a cluster's settings ask for them in any case, and go on by that answer.
- */
+/** DescribeAcls (29), versions 1 to 3. Without an authorizer it answers SECURITY_DISABLED, which MirrorMaker relies on. */
 public final class DescribeAclsHandler implements Handler<DescribeAclsRequest, DescribeAclsResponse> {
+    private final MetadataCache metadata;
+    private final boolean enabled;
+
+    /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
+    public DescribeAclsHandler(MetadataCache metadata, boolean enabled) {
+        this.metadata = metadata;
+        this.enabled = enabled;
+    }
+
+    static void requireAuthorizer(boolean enabled) {
+        if (!enabled) {
+            throw new ApiException(ErrorCode.SECURITY_DISABLED,
+                    "No authorizer is configured. To use ACLs, set authorizer.class.name=" + AuthorizerProperties.STANDARD + " on all brokers");
+        }
+    }
+
     @Override
     public ApiKey api() {
         return ApiKey.DESCRIBE_ACLS;
     }
 
     @Override
-    public CompletableFuture<DescribeAclsResponse> handle(RequestContext context, DescribeAclsRequest request) {
-        throw new ApiException(ErrorCode.SECURITY_DISABLED, "There are no ACLs: everybody may do everything.");
+    public Access<DescribeAclsRequest, DescribeAclsResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
     }
 
     @Override
-    public DescribeAclsResponse error(
-            RequestContext context, DescribeAclsRequest request, ErrorCode error, String message) {
-        return DescribeAclsResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
+    public CompletableFuture<DescribeAclsResponse> handle(RequestContext context, DescribeAclsRequest request) {
+        requireAuthorizer(enabled);
+        AclFilter filter = filter(request);
+        Map<ResourcePattern, List<DescribeAclsResponse.Acl>> byPattern = new TreeMap<>();
+        for (Acl acl : metadata.image().acls().all()) {
+            if (filter.matches(acl)) {
+                byPattern.computeIfAbsent(acl.pattern(), pattern -> new ArrayList<>())
+                        .add(new DescribeAclsResponse.Acl(acl.principal().toString(), acl.host(), acl.operation().code(), acl.permissionType()));
+            }
+        }
+        List<DescribeAclsResponse.Resource> resources = new ArrayList<>();
+        byPattern.forEach((pattern, acls) ->
+                resources.add(new DescribeAclsResponse.Resource(pattern.type().code(), pattern.name(), pattern.patternType(), acls)));
+        return CompletableFuture.completedFuture(DescribeAclsResponse.builder().errorMessage(null).resources(resources).build());
+    }
+
+    private static AclFilter filter(DescribeAclsRequest request) {
+        try {
+            return new AclFilter(request.resourceTypeFilter(), request.resourceNameFilter(), request.patternTypeFilter(),
+                    request.principalFilter(), request.hostFilter(), request.operation(), request.permissionType());
+        } catch (IllegalArgumentException e) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, e.getMessage());
+        }
+    }
+
+    @Override
+    public DescribeAclsResponse error(RequestContext context, DescribeAclsRequest request, ErrorCode error, String message) {
+        return DescribeAclsResponse.builder().errorCode(error.code()).errorMessage(message).build();
     }
 }

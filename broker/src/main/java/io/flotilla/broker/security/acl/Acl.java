@@ -65,6 +65,11 @@ public record Acl(ResourcePattern pattern, Principal principal, String host, Ope
                 && (host.equals(ResourcePattern.WILDCARD) || host.equals(address));
     }
 
+    /** Describes the rule without its resource, as in {@code ALLOW User:alice READ from * on LITERAL}. */
+    public String describe() {
+        return (allows ? "ALLOW " : "DENY ") + principal + " " + operation + " from " + host + (pattern.prefixed() ? " on PREFIXED" : " on LITERAL");
+    }
+
     @Override
     public int compareTo(Acl other) {
         return ORDER.compare(this, other);

@@ -42,6 +42,11 @@ public final class Permissions {
         return check(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     }
 
+    /** Checks the right to create a topic, which an ACL on the cluster or on the topic gives; a denial goes to the audit log. */
+    public boolean checkCreateTopic(String topic) {
+        return hasOnCluster(Operation.CREATE) || check(Operation.CREATE, ResourceType.TOPIC, topic);
+    }
+
     /** Whether the sender has a right. Not audited: use it to filter listings and to try alternatives. */
     public boolean has(Operation operation, ResourceType type, String name) {
         return authorizer == null || authorizer.allows(principal, address, operation, type, name);
@@ -55,6 +60,11 @@ public final class Permissions {
     /** Whether the sender has a right on at least one resource of a type. Not audited. */
     public boolean hasOnAny(Operation operation, ResourceType type) {
         return authorizer == null || authorizer.allowsAny(principal, address, operation, type);
+    }
+
+    /** The authorized operations on the cluster; none for a sender that may not describe it. */
+    public int clusterOperations() {
+        return checkCluster(Operation.DESCRIBE) ? operations(ResourceType.CLUSTER, ResourceType.CLUSTER_NAME) : 0;
     }
 
     /** The authorized operations on a resource, as the bit field of Kafka's responses (KIP-430). */

@@ -1,0 +1,63 @@
+package io.flotilla.broker.api.security;
+
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import org.jspecify.annotations.NullMarked;
+import io.flotilla.broker.api.admin.MetadataLeaderHandler;
+import io.flotilla.broker.api.admin.MetadataLeader;
+import java.util.List;
+import java.util.stream.IntStream;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.CreateAclsResponse;
+import io.flotilla.wire.message.CreateAclsRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.Collections;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.broker.controller.AclChanges;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.request.Access;
+
+/** CreateAcls (30), versions 1 to 3. */
+@NullMarked
+public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsRequest, CreateAclsResponse> {
+    private final boolean enabled;
+
+    /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
+    public CreateAclsHandler(MetadataLeader leader, boolean enabled) {
+        super(ApiKey.CREATE_ACLS, leader, (controller, request) -> controller.acls().create(request));
+        this.enabled = enabled;
+    }
+
+    @Override
+    public Access<CreateAclsRequest, CreateAclsResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public CompletableFuture<CreateAclsResponse> handle(RequestContext context, CreateAclsRequest request) {
+        DescribeAclsHandler.requireAuthorizer(enabled);
+        return super.handle(context, request);
+    }
+
+    @Override
+    public List<Change> changes(CreateAclsRequest request, CreateAclsResponse response) {
+        return IntStream.range(0, request.creations().size())
+                .mapToObj(i -> change(request.creations().get(i), response.results().get(i).errorCode()))
+                .toList();
+    }
+
+    private static Change change(CreateAclsRequest.Creation creation, short errorCode) {
+        try {
+            Acl acl = AclChanges.parse(creation);
+            return new Change(acl.pattern().type().name(), acl.pattern().name(), acl.describe(), errorCode);
+        } catch (IllegalArgumentException e) {
+            return new Change("UNKNOWN", creation.resourceName(), "invalid ACL", errorCode);
+        }
+    }
+
+    @Override
+    public CreateAclsResponse error(RequestContext context, CreateAclsRequest request, ErrorCode error, String message) {
+        return new CreateAclsResponse(0, Collections.nCopies(request.creations().size(), new CreateAclsResponse.Result(error.code(), message)));
+    }
+}

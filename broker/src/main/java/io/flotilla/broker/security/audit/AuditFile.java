@@ -1,0 +1,190 @@
+package io.flotilla.broker.security.audit;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Queue;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.FileHandle;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
+import io.flotilla.broker.env.Clock;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Appends events to a file as JSON lines, on the executor for blocking work. Memory and disk use are bounded: the file rotates, and
+ * events past a limit are counted in a {@code dropped} line. Anyone can cause failed logins and denials, so those have lower limits and
+ * cannot crowd changes out of the queue. Thread-safe.
+ */
+public final class AuditFile implements AuditLog {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
+
+    static final int MAX_REFUSALS_PER_WINDOW = 1_000;
+    static final int OLD_FILES = 4;
+    private static final long WINDOW_NANOS = 10_000_000_000L;
+    private static final long MAX_QUEUED_BYTES = 16 << 20;
+    private static final long MAX_QUEUED_REFUSAL_BYTES = 2 << 20;
+    private static final int WRITE_BYTES = 256 << 10;
+
+    private final Path file;
+    private final long maxFileBytes;
+    private final int brokerId;
+    private final FileSystem files;
+    private final Executor blocking;
+    private final Clock clock;
+    private final Runnable countDropped;
+    private final LogThrottle logThrottle;
+
+    private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<Void>> flushes = new ConcurrentLinkedQueue<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    /** Dropped events that no line reports yet. */
+    private final AtomicLong unreported = new AtomicLong();
+    /** Calls of {@link #wakeWriter} that the writer has not served; it runs, on one thread, while this is positive. */
+    private final AtomicInteger wakeUps = new AtomicInteger();
+    private final AtomicLong windowStartNanos;
+    private final AtomicInteger refusalsInWindow = new AtomicInteger();
+
+    /**
+     * Creates the log without touching the disk.
+     *
+     * @param maxFileBytes the size at which the file rotates
+     * @param countDropped runs for each event that is not written
+     */
+    public AuditFile(Path file, long maxFileBytes, int brokerId, FileSystem files, Executor blocking, Clock clock, Runnable countDropped) {
+        this.file = file.toAbsolutePath();
+        this.maxFileBytes = maxFileBytes;
+        this.brokerId = brokerId;
+        this.files = files;
+        this.blocking = blocking;
+        this.clock = clock;
+        this.countDropped = countDropped;
+        this.logThrottle = new LogThrottle(clock);
+        this.windowStartNanos = new AtomicLong(clock.nanoTime());
+    }
+
+    /** Creates the file and its directory if they are missing. Blocks. */
+    public void create() throws IOException {
+        files.createDirectories(Objects.requireNonNull(file.getParent()));
+        files.open(file, FileSystem.Access.WRITE).close();
+    }
+
+    @Override
+    public void record(AuditEvent event) {
+        boolean fits = event instanceof AuditEvent.Changed
+                ? queuedBytes.get() < MAX_QUEUED_BYTES
+                : queuedBytes.get() < MAX_QUEUED_REFUSAL_BYTES && admitRefusal();
+        if (!fits) {
+            drop();
+            return;
+        }
+        String line = AuditLine.of(clock.millis(), brokerId, event);
+        queuedBytes.addAndGet(line.length());
+        lines.add(line);
+        wakeWriter();
+    }
+
+    /** Completes, on any thread, when all earlier events are written or dropped. */
+    public CompletableFuture<Void> flush() {
+        CompletableFuture<Void> flushed = new CompletableFuture<>();
+        flushes.add(flushed);
+        wakeWriter();
+        return flushed;
+    }
+
+    private boolean admitRefusal() {
+        long now = clock.nanoTime();
+        long start = windowStartNanos.get();
+        if (now - start >= WINDOW_NANOS && windowStartNanos.compareAndSet(start, now)) {
+            refusalsInWindow.set(0);
+        }
+        return refusalsInWindow.incrementAndGet() <= MAX_REFUSALS_PER_WINDOW;
+    }
+
+    private void drop() {
+        unreported.incrementAndGet();
+        countDropped.run();
+    }
+
+    private void wakeWriter() {
+        if (wakeUps.getAndIncrement() == 0) {
+            blocking.execute(this::drain);
+        }
+    }
+
+    private void drain() {
+        int served;
+        do {
+            served = wakeUps.get();
+            CompletableFuture<Void> flushed = flushes.poll();
+            do {
+                writeSome();
+            } while (!lines.isEmpty());
+            if (flushed != null) {
+                flushed.complete(null);
+            }
+        } while (!flushes.isEmpty() || wakeUps.addAndGet(-served) > 0);
+    }
+
+    private void writeSome() {
+        StringBuilder text = new StringBuilder();
+        int events = 0;
+        for (; text.length() < WRITE_BYTES && !lines.isEmpty(); events++) {
+            text.append(lines.remove());
+        }
+        queuedBytes.addAndGet(-text.length());
+        long dropped = unreported.getAndSet(0);
+        if (dropped > 0) {
+            text.append(AuditLine.dropped(clock.millis(), brokerId, dropped));
+        }
+        try {
+            if (!text.isEmpty() && append(text.toString()) >= maxFileBytes) {
+                events = 0;
+                dropped = 0;
+                rotate();
+            }
+        } catch (IOException | RuntimeException e) {
+            unreported.addAndGet(dropped);
+            for (int i = 0; i < events; i++) {
+                drop();
+            }
+            logThrottle.log(LOG.atError(), "Failed to write the audit log {}: {}", file, e.toString());
+        }
+    }
+
+    /** Returns the new size. Opens the file each time, so that an operator can move it away. */
+    private long append(String text) throws IOException {
+        try (FileHandle handle = files.open(file, FileSystem.Access.WRITE)) {
+            long size = handle.size();
+            String whole = endsMidLine(handle, size) ? "\n" + text : text;
+            handle.write(new ByteBuffer[] {ByteBuffer.wrap(whole.getBytes(StandardCharsets.US_ASCII))}, 1, size);
+            return size + whole.length();
+        }
+    }
+
+    /** A crash or a full disk can cut a line short. */
+    private static boolean endsMidLine(FileHandle handle, long size) throws IOException {
+        ByteBuffer last = ByteBuffer.allocate(1);
+        return size > 0 && handle.read(last, size - 1) == 1 && last.get(0) != '\n';
+    }
+
+    private void rotate() throws IOException {
+        for (int age = OLD_FILES; age > 0; age--) {
+            Path younger = age == 1 ? file : old(age - 1);
+            if (files.exists(younger)) {
+                files.rename(younger, old(age));
+            }
+        }
+    }
+
+    private Path old(int age) {
+        return file.resolveSibling(file.getFileName() + "." + age);
+    }
+}

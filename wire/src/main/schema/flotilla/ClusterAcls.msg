@@ -1,0 +1,10 @@
+# Adds or removes one ACL; the numbers are those of CreateAcls. Since format version 2.
+data ClusterAclRecord versions 0 flexible 0+
+  removed         bool
+  resourceType    int8
+  resourceName    string
+  patternType     int8
+  principal       string
+  host            string
+  operation       int8
+  permissionType  int8
