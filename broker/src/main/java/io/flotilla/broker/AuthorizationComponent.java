@@ -1,22 +1,22 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.AuthorizerProperties;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metrics.Counter;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.request.Gatekeeper;
+import io.flotilla.broker.security.acl.Acls;
+import io.flotilla.broker.security.acl.Authorizer;
+import io.flotilla.broker.security.audit.AuditFile;
+import io.flotilla.broker.security.audit.AuditLog;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.metadata.MetadataCache;
-import io.flotilla.broker.request.Gatekeeper;
-import io.flotilla.broker.env.Environment;
-import io.flotilla.broker.metrics.Counter;
-import io.flotilla.broker.component.Component;
 import java.util.concurrent.CompletableFuture;
-import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.AuthorizerProperties;
-import io.flotilla.broker.security.acl.Authorizer;
-import io.flotilla.broker.security.audit.AuditLog;
-import io.flotilla.broker.security.audit.AuditFile;
-import io.flotilla.broker.security.acl.Acls;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Authorization by ACLs and the audit log. The ACL APIs are among the controller's and the describing handlers. */
 @NullMarked
@@ -30,16 +30,28 @@ final class AuthorizationComponent implements Component {
     private final Gatekeeper gatekeeper;
     private volatile boolean loaded;
 
-    AuthorizationComponent(BrokerConfig config, Environment environment, Metrics metrics, MetadataCache metadata, long incarnation) {
+    AuthorizationComponent(
+            BrokerConfig config, Environment environment, Metrics metrics, MetadataCache metadata, long incarnation) {
         this.config = config;
         this.metadata = metadata;
         this.incarnation = incarnation;
         Path file = AuthorizerProperties.auditFile(config);
         Counter dropped = metrics.counter("flotilla_audit_events_dropped", "Events that the audit log did not record");
-        this.auditFile = file == null ? null : new AuditFile(file, MAX_AUDIT_FILE_BYTES, config.nodeId(), environment.files(),
-                environment.scheduler().blocking(), environment.clock(), dropped::increment);
+        this.auditFile = file == null
+                ? null
+                : new AuditFile(
+                        file,
+                        MAX_AUDIT_FILE_BYTES,
+                        config.nodeId(),
+                        environment.files(),
+                        environment.scheduler().blocking(),
+                        environment.clock(),
+                        dropped::increment);
         Authorizer authorizer = AuthorizerProperties.isOn(config)
-                ? new Authorizer(AuthorizerProperties.superUsers(config), config.get(AuthorizerProperties.ALLOW_UNPROTECTED), this::acls)
+                ? new Authorizer(
+                        AuthorizerProperties.superUsers(config),
+                        config.get(AuthorizerProperties.ALLOW_UNPROTECTED),
+                        this::acls)
                 : null;
         this.gatekeeper = new Gatekeeper(authorizer, audit());
     }

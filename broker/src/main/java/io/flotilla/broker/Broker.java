@@ -76,7 +76,7 @@ public final class Broker {
     private List<Component> components(boolean http) {
         List<Component> all = new ArrayList<>();
         all.add(parts.authorization());
-all.add(new LogDirComponent(parts));
+        all.add(new LogDirComponent(parts));
         all.add(new ReplicaComponent(parts));
         all.add(new InSyncComponent(parts));
         all.add(new ControllerComponent(parts));

@@ -71,7 +71,7 @@ final class BrokerParts {
     private final Shards shards;
     private final MetadataFollower metadata;
     private final AuthorizationComponent authorization;
-private final ControllerClient controller;
+    private final ControllerClient controller;
     private final PeerCopies copies;
     private final ClusterAssignments assignments;
     private final Replicas replicas;
@@ -126,7 +126,7 @@ private final ControllerClient controller;
                 leaders);
         this.loop = shards.loopOf(PartitionId.METADATA);
         this.metadata = new MetadataFollower(loop);
-this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);
+        this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);
         this.controller = new ControllerClient(nodeId, config.voters().keySet(), leaders, peers, loop, this::handlers);
         this.topicCreator = new TopicCreator(controller);
         this.copies = new PeerCopies(nodeId, peers, this::knownBrokers, metrics.damageFound, metrics.damageRepaired);
@@ -175,7 +175,8 @@ this.authorization = new AuthorizationComponent(config, environment, metrics, me
     /** Connects the core to the components that were built on it. */
     void install(Component installed) {
         this.components = installed;
-        this.handlers = new HandlerTable(components.handlers(), authorization.gatekeeper(), this::currentLevels, environment.clock(), metrics);
+        this.handlers = new HandlerTable(
+                components.handlers(), authorization.gatekeeper(), this::currentLevels, environment.clock(), metrics);
     }
 
     /** Empty until the image has this process's registration: an earlier image may be older than what the last process reported. */
@@ -280,11 +281,11 @@ this.authorization = new AuthorizationComponent(config, environment, metrics, me
     /** Where to record failed logins. The dispatcher records denials and changes. */
     AuditLog audit() {
         return authorization.audit();
-}
+    }
 
-Component authorization() {
-return authorization;
-}
+    Component authorization() {
+        return authorization;
+    }
 
     Health health() {
         return health;

@@ -1,8 +1,5 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.api.security.DeleteAclsHandler;
-import io.flotilla.broker.api.security.CreateAclsHandler;
-import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.api.admin.AddRaftVoterHandler;
 import io.flotilla.broker.api.admin.AlterConfigsHandler;
 import io.flotilla.broker.api.admin.AlterPartitionReassignmentsHandler;
@@ -23,7 +20,10 @@ import io.flotilla.broker.api.internal.AssignmentReachedHandler;
 import io.flotilla.broker.api.internal.MetadataBegunHandler;
 import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
 import io.flotilla.broker.api.internal.RegisterBrokerHandler;
+import io.flotilla.broker.api.security.CreateAclsHandler;
+import io.flotilla.broker.api.security.DeleteAclsHandler;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataSnapshotter;
 import io.flotilla.broker.coordinator.MachineHost;
@@ -120,8 +120,8 @@ final class ControllerComponent implements Component {
                 new CreateTopicsHandler(leader, newLeaders),
                 new CreatePartitionsHandler(leader, newLeaders),
                 new DeleteTopicsHandler(leader),
- new CreateAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
- new DeleteAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
+                new CreateAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
+                new DeleteAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
                 new AlterPartitionReassignmentsHandler(leader),
                 new ListPartitionReassignmentsHandler(leader),
                 new AssignmentReachedHandler(leader),

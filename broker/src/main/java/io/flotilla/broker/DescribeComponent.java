@@ -1,6 +1,5 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.api.admin.BrokerLoggers;
 import io.flotilla.broker.api.admin.DescribeClusterHandler;
 import io.flotilla.broker.api.admin.DescribeConfigsHandler;
@@ -10,6 +9,7 @@ import io.flotilla.broker.api.admin.MetadataHandler;
 import io.flotilla.broker.api.security.DescribeAclsHandler;
 import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.env.LogLevels;
@@ -32,8 +32,8 @@ final class DescribeComponent implements Component {
     public List<Handler<?, ?>> handlers() {
         BrokerConfig config = parts.config();
         ClusterView view = parts.view();
-        MetadataHandler metadataHandler =
-                new MetadataHandler(view, parts.topicCreator(), config.get(BrokerProperties.AUTO_CREATE_TOPICS), parts.audit());
+        MetadataHandler metadataHandler = new MetadataHandler(
+                view, parts.topicCreator(), config.get(BrokerProperties.AUTO_CREATE_TOPICS), parts.audit());
         return List.of(
                 new SaslHandshakeHandler(),
                 parts.upToDate(new DescribeAclsHandler(parts.metadata(), AuthorizerProperties.isOn(config))),

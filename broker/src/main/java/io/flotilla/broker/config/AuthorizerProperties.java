@@ -1,13 +1,13 @@
 package io.flotilla.broker.config;
 
-import java.util.Set;
 import io.flotilla.broker.security.Principal;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import java.util.stream.Collectors;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The properties of ACLs and of the audit log. */
 @NullMarked
@@ -17,10 +17,14 @@ public final class AuthorizerProperties {
 
     public static final Property<String> AUTHORIZER = Property.oneOf("authorizer.class.name", STANDARD)
             .emptyIsUnset()
-            .doc("Turns ACLs on. Flotilla decides as this class of Kafka does, and loads no class. Unset: every client may do everything.");
+            .doc(
+                    "Turns ACLs on. Flotilla decides as this class of Kafka does, and loads no class. Unset: every client may do everything.");
 
-    public static final Property<String> SUPER_USERS = Property.parsed("super.users", ValueType.STRING,
-                    "principals such as User:admin, separated by semicolons", AuthorizerProperties::checkPrincipals)
+    public static final Property<String> SUPER_USERS = Property.parsed(
+                    "super.users",
+                    ValueType.STRING,
+                    "principals such as User:admin, separated by semicolons",
+                    AuthorizerProperties::checkPrincipals)
             .doc("The principals that may do everything, whatever the ACLs say. Brokers need no entry.");
 
     public static final Property<Boolean> ALLOW_UNPROTECTED = Property.bool("allow.everyone.if.no.acl.found")
@@ -28,7 +32,8 @@ public final class AuthorizerProperties {
             .doc("Whether every client may use a resource that no ACL covers. If false, only super users may.");
 
     public static final Property<String> AUDIT_FILE = Property.text("audit.log.file")
-            .doc("The file for the audit log. Unset: audit.jsonl in the first log directory if ACLs are on, and no audit log otherwise.");
+            .doc(
+                    "The file for the audit log. Unset: audit.jsonl in the first log directory if ACLs are on, and no audit log otherwise.");
 
     static final List<Property<?>> ALL = List.of(AUTHORIZER, SUPER_USERS, ALLOW_UNPROTECTED, AUDIT_FILE);
 
@@ -60,6 +65,10 @@ public final class AuthorizerProperties {
     }
 
     private static Set<Principal> principals(String text) {
-        return Arrays.stream(text.split(";", -1)).map(String::trim).filter(item -> !item.isEmpty()).map(Principal::parse).collect(Collectors.toSet());
+        return Arrays.stream(text.split(";", -1))
+                .map(String::trim)
+                .filter(item -> !item.isEmpty())
+                .map(Principal::parse)
+                .collect(Collectors.toSet());
     }
 }

@@ -373,7 +373,7 @@ public final class BrokerProperties {
                             CleanerProperties.MAX_COMPACTION_LAG_MS,
                             CleanerProperties.DELETE_RETENTION_MS)),
             new Section("Authorization and auditing", AuthorizerProperties.ALL),
-new Section(
+            new Section(
                     "Raft and shutdown",
                     List.of(
                             RAFT_HEARTBEAT_MS,

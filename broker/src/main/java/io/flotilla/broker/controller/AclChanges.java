@@ -1,26 +1,26 @@
 package io.flotilla.broker.controller;
 
-import java.util.TreeSet;
-import java.util.SortedSet;
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.metadata.RecordType;
-import io.flotilla.broker.coordinator.Outcome;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.coordinator.MachineRecord;
-import java.util.List;
-import io.flotilla.broker.metadata.Feature;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.DeleteAclsResponse;
-import io.flotilla.wire.message.DeleteAclsRequest;
-import io.flotilla.wire.message.CreateAclsResponse;
-import io.flotilla.wire.message.CreateAclsRequest;
-import java.util.Collections;
-import java.util.ArrayList;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.AclRecords;
-import io.flotilla.broker.security.acl.AclFilter;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.AclFilter;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.CreateAclsRequest;
+import io.flotilla.wire.message.CreateAclsResponse;
+import io.flotilla.wire.message.DeleteAclsRequest;
+import io.flotilla.wire.message.DeleteAclsResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Creates and deletes ACLs. Made for one request, whose changes are atomic. */
 @NullMarked
@@ -59,20 +59,30 @@ public final class AclChanges {
      * @throws IllegalArgumentException with a message for the client, if it is invalid
      */
     public static Acl parse(CreateAclsRequest.Creation creation) {
-        return Acl.of(creation.resourceType(), creation.resourceName(), creation.resourcePatternType(), creation.principal(),
-                creation.host(), creation.operation(), creation.permissionType());
+        return Acl.of(
+                creation.resourceType(),
+                creation.resourceName(),
+                creation.resourcePatternType(),
+                creation.principal(),
+                creation.host(),
+                creation.operation(),
+                creation.permissionType());
     }
 
     private void add(Acl acl, int requested) {
         if (state.features.formatVersion() < 2) {
-            throw new Refusal(ErrorCode.UNSUPPORTED_VERSION,
+            throw new Refusal(
+                    ErrorCode.UNSUPPORTED_VERSION,
                     "ACLs need " + Feature.FORMAT.title() + " 2. Finish the upgrade of all brokers first");
         }
         if (requested > MAX_CHANGES) {
             throw new Refusal(ErrorCode.POLICY_VIOLATION, "One request can create at most " + MAX_CHANGES + " ACLs");
         }
-        if (acl.pattern().type() == ResourceType.CLUSTER && !acl.pattern().name().equals(ResourceType.CLUSTER_NAME)) {
-            throw new Refusal(ErrorCode.INVALID_REQUEST, "The only valid name for the CLUSTER resource is " + ResourceType.CLUSTER_NAME);
+        if (acl.pattern().type() == ResourceType.CLUSTER
+                && !acl.pattern().name().equals(ResourceType.CLUSTER_NAME)) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REQUEST,
+                    "The only valid name for the CLUSTER resource is " + ResourceType.CLUSTER_NAME);
         }
         if (!state.acls.all().contains(acl)) {
             changed.add(acl);
@@ -89,15 +99,25 @@ public final class AclChanges {
         int matches = 0;
         for (DeleteAclsRequest.Filter asked : request.filters()) {
             try {
-                AclFilter filter = new AclFilter(asked.resourceTypeFilter(), asked.resourceNameFilter(), asked.patternTypeFilter(),
-                        asked.principalFilter(), asked.hostFilter(), asked.operation(), asked.permissionType());
+                AclFilter filter = new AclFilter(
+                        asked.resourceTypeFilter(),
+                        asked.resourceNameFilter(),
+                        asked.patternTypeFilter(),
+                        asked.principalFilter(),
+                        asked.hostFilter(),
+                        asked.operation(),
+                        asked.permissionType());
                 List<Acl> matching = all.stream().filter(filter::matches).toList();
                 matches += matching.size();
                 if (matches > MAX_CHANGES) {
-                    return refuse(request, "One request can delete at most " + MAX_CHANGES + " ACLs; use narrower filters");
+                    return refuse(
+                            request, "One request can delete at most " + MAX_CHANGES + " ACLs; use narrower filters");
                 }
                 changed.addAll(matching);
-                results.add(new DeleteAclsResponse.FilterResult(ErrorCode.NONE.code(), null, matching.stream().map(AclChanges::deleted).toList()));
+                results.add(new DeleteAclsResponse.FilterResult(
+                        ErrorCode.NONE.code(),
+                        null,
+                        matching.stream().map(AclChanges::deleted).toList()));
             } catch (IllegalArgumentException e) {
                 results.add(invalid(e.getMessage()));
             }
@@ -106,7 +126,8 @@ public final class AclChanges {
     }
 
     private static Outcome<DeleteAclsResponse> refuse(DeleteAclsRequest request, String message) {
-        return Outcome.read(new DeleteAclsResponse(0, Collections.nCopies(request.filters().size(), invalid(message))));
+        return Outcome.read(
+                new DeleteAclsResponse(0, Collections.nCopies(request.filters().size(), invalid(message))));
     }
 
     private static DeleteAclsResponse.FilterResult invalid(@Nullable String message) {
@@ -114,11 +135,21 @@ public final class AclChanges {
     }
 
     private static DeleteAclsResponse.MatchingAcl deleted(Acl acl) {
-        return new DeleteAclsResponse.MatchingAcl(ErrorCode.NONE.code(), null, acl.pattern().type().code(), acl.pattern().name(),
-                acl.pattern().patternType(), acl.principal().toString(), acl.host(), acl.operation().code(), acl.permissionType());
+        return new DeleteAclsResponse.MatchingAcl(
+                ErrorCode.NONE.code(),
+                null,
+                acl.pattern().type().code(),
+                acl.pattern().name(),
+                acl.pattern().patternType(),
+                acl.principal().toString(),
+                acl.host(),
+                acl.operation().code(),
+                acl.permissionType());
     }
 
     private List<MachineRecord> records(boolean removed) {
-        return changed.stream().map(acl -> RecordType.encode(AclRecords.of(acl, removed))).toList();
+        return changed.stream()
+                .map(acl -> RecordType.encode(AclRecords.of(acl, removed)))
+                .toList();
     }
 }

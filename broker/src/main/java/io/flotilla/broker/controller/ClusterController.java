@@ -1,6 +1,5 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.StorageProperties;
@@ -11,6 +10,7 @@ import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;

@@ -1,8 +1,5 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
@@ -11,6 +8,9 @@ import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.DeleteTopicsRequest;
@@ -26,14 +26,14 @@ import java.util.UUID;
 final class TopicDeletion {
     private final MetadataState state;
     private final boolean enabled;
- private final Permissions permissions;
- private final boolean mayDeleteAll;
+    private final Permissions permissions;
+    private final boolean mayDeleteAll;
     private final List<MachineRecord> records = new ArrayList<>();
     private final Set<UUID> deleted = new HashSet<>();
 
     TopicDeletion(MetadataState state, BrokerConfig config, Permissions permissions) {
- this.permissions = permissions;
- this.mayDeleteAll = permissions.hasOnCluster(Operation.DELETE);
+        this.permissions = permissions;
+        this.mayDeleteAll = permissions.hasOnCluster(Operation.DELETE);
         this.state = state;
         this.enabled = config.get(BrokerProperties.DELETE_TOPICS);
     }
@@ -77,10 +77,10 @@ final class TopicDeletion {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "Give either the name or the id of a topic");
         }
         if (!byId) {
- // First, so that the error does not tell whether the topic exists.
- require(Operation.DESCRIBE, name);
- }
- TopicInfo topic = byId ? state.topicsById.get(id) : state.topicsByName.get(name);
+            // First, so that the error does not tell whether the topic exists.
+            require(Operation.DESCRIBE, name);
+        }
+        TopicInfo topic = byId ? state.topicsById.get(id) : state.topicsByName.get(name);
         if (topic == null) {
             throw byId
                     ? new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + Identifiers.text(id))

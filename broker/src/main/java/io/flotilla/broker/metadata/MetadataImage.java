@@ -42,7 +42,7 @@ public final class MetadataImage {
         this.features = state.features;
         this.featureSupport = state.featureSupport;
         this.metadataVoters = state.metadataVoters;
- this.acls = state.acls;
+        this.acls = state.acls;
         this.disks = state.disks;
         this.topicsByName = state.topicsByName;
         this.topicsById = state.topicsById;
@@ -98,10 +98,10 @@ public final class MetadataImage {
         return metadataVoters;
     }
 
- /** The access control lists. */
- public Acls acls() {
- return acls;
- }
+    /** The access control lists. */
+    public Acls acls() {
+        return acls;
+    }
 
     /** The ids of a broker's log directories; empty when they are not known. */
     public List<UUID> directories(int brokerId) {

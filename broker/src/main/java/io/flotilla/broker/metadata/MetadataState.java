@@ -1,7 +1,7 @@
 package io.flotilla.broker.metadata;
 
-import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.broker.security.acl.Acls;
+import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
@@ -101,8 +101,8 @@ public final class MetadataState {
         } else if (message instanceof ClusterBrokerRemovalRecord removal) {
             unregister(removal.brokerId());
         } else if (message instanceof ClusterAclRecord acl) {
- acls = AclRecords.apply(acls, acl);
- } else if (message instanceof ClusterProducerIdsRecord ids) {
+            acls = AclRecords.apply(acls, acl);
+        } else if (message instanceof ClusterProducerIdsRecord ids) {
             nextProducerId = ids.nextProducerId();
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();

@@ -1,7 +1,7 @@
 package io.flotilla.broker.metadata;
 
-import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;

@@ -51,7 +51,9 @@ public final class Gatekeeper {
         }
         RequestContext checked = context.with(new Permissions(
                 authorizer,
-                context.principal(), context.host(), (operation, type, name) ->
+                context.principal(),
+                context.host(),
+                (operation, type, name) ->
                         audit.record(new AuditEvent.Denied(context.caller(handler.api()), operation, type, name))));
         try {
             return access.enforce(handler, checked, request, allowed -> run(handler, checked, allowed));
@@ -80,6 +82,4 @@ public final class Gatekeeper {
         ErrorCode error = Route.cause(thrown) instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR;
         return handler.error(context, request, error, error.message());
     }
-
-    
 }

@@ -68,7 +68,10 @@ public final class HandlerTable {
 
     /** The APIs whose handlers do not declare their {@link Handler#access}. */
     public List<ApiKey> undeclared() {
-        return routes.values().stream().filter(route -> !route.declaresAccess()).map(Route::api).toList();
+        return routes.values().stream()
+                .filter(route -> !route.declaresAccess())
+                .map(Route::api)
+                .toList();
     }
 
     /** For what is logged of requests and who makes them. */

@@ -1,10 +1,10 @@
 package io.flotilla.broker.request;
 
-import io.flotilla.broker.security.audit.AuditEvent;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.audit.AuditEvent;
+import io.flotilla.wire.frame.ApiKey;
 
 /**
  * Who asks, and how.

@@ -64,11 +64,15 @@ class KafkaFilesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "ssl.provider", "listener.name.ssl.ssl.engine.factory.class", "sasl.enabled.mechanisms",
-                        "security.inter.broker.protocol",
-                "listener.name.sasl_ssl.plain.sasl.jaas.config", 
-                        "create.topic.policy.class.name",
-                "metric.reporters", "config.providers.file.class", "confluent.authorizer.access.rule.providers"
+                "ssl.provider",
+                "listener.name.ssl.ssl.engine.factory.class",
+                "sasl.enabled.mechanisms",
+                "security.inter.broker.protocol",
+                "listener.name.sasl_ssl.plain.sasl.jaas.config",
+                "create.topic.policy.class.name",
+                "metric.reporters",
+                "config.providers.file.class",
+                "confluent.authorizer.access.rule.providers"
             })
     void aSettingThatIsUnsafeToIgnoreIsRefusedWithoutItsValue(String name) {
         assertThatThrownBy(() -> config(name + "=\"secret\""))

@@ -1,10 +1,10 @@
 package io.flotilla.broker.metadata;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.Principal;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourcePattern;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
@@ -42,17 +42,22 @@ final class RandomChanges {
             case 3 -> state.features.with(Map.of(Feature.FORMAT, 2)).toRecord();
             case 4 -> config(ConfigResource.BROKER, random.nextBoolean() ? "" : "" + random.nextInt(BROKERS));
             case 8 -> aclChange();
-case 5, 6, 7 -> brokerChange(state);
+            case 5, 6, 7 -> brokerChange(state);
             default -> topicChange(state);
         };
     }
 
     private Message aclChange() {
-  Acl acl = new Acl(new ResourcePattern(ResourceType.TOPIC, random.nextBoolean(), "topic"), Principal.user("user" + random.nextInt(2)), "*", Operation.READ, random.nextBoolean());
-  return AclRecords.of(acl, random.nextInt(3) == 0);
-  }
+        Acl acl = new Acl(
+                new ResourcePattern(ResourceType.TOPIC, random.nextBoolean(), "topic"),
+                Principal.user("user" + random.nextInt(2)),
+                "*",
+                Operation.READ,
+                random.nextBoolean());
+        return AclRecords.of(acl, random.nextInt(3) == 0);
+    }
 
-  private Message brokerChange(MetadataState state) {
+    private Message brokerChange(MetadataState state) {
         int id = random.nextInt(BROKERS);
         if (state.brokers.containsKey(id) && random.nextInt(8) == 0) {
             return new ClusterBrokerRemovalRecord(id);

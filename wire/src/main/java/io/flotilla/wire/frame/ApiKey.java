@@ -1,7 +1,5 @@
 package io.flotilla.wire.frame;
 
-import io.flotilla.wire.message.DeleteAclsRequest;
-import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
@@ -14,8 +12,10 @@ import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
+import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.DeleteAclsRequest;
 import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;

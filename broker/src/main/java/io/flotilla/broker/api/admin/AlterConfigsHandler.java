@@ -1,18 +1,18 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** AlterConfigs (KIP-133): replaces everything that is set on a resource. All versions mean the same. */
 public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfigsRequest, AlterConfigsResponse> {
@@ -22,19 +22,33 @@ public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfig
 
     @Override
     public Access<AlterConfigsRequest, AlterConfigsResponse> access() {
-        return Access.each(AlterConfigsRequest::resources, (permissions, resource) -> ConfigAccess.check(permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()), (request, part) -> new AlterConfigsRequest(part, request.validateOnly()), (a, b) -> new AlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
+        return Access.each(
+                AlterConfigsRequest::resources,
+                (permissions, resource) -> ConfigAccess.check(
+                        permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()),
+                (request, part) -> new AlterConfigsRequest(part, request.validateOnly()),
+                (a, b) -> new AlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
     }
 
     @Override
     public List<Change> changes(AlterConfigsRequest request, AlterConfigsResponse response) {
-if (request.validateOnly()) { return List.of(); }
-   Map<ConfigResource, List<String>> settings = new HashMap<>();
-   request.resources().forEach(resource -> settings.put(new ConfigResource(resource.resourceType(), resource.resourceName()),
-      resource.configs().stream().map(config -> ConfigAccess.setting(resource.resourceType(), config.name(), config.value())).toList()));
-   return response.responses().stream().map(result -> {
-     ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
-     return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
-   }).toList();
+        if (request.validateOnly()) {
+            return List.of();
+        }
+        Map<ConfigResource, List<String>> settings = new HashMap<>();
+        request.resources()
+                .forEach(resource -> settings.put(
+                        new ConfigResource(resource.resourceType(), resource.resourceName()),
+                        resource.configs().stream()
+                                .map(config ->
+                                        ConfigAccess.setting(resource.resourceType(), config.name(), config.value()))
+                                .toList()));
+        return response.responses().stream()
+                .map(result -> {
+                    ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
+                    return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
+                })
+                .toList();
     }
 
     @Override

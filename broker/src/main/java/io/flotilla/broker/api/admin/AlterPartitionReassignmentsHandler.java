@@ -1,17 +1,17 @@
 package io.flotilla.broker.api.admin;
 
-import java.util.TreeMap;
-import io.flotilla.broker.security.acl.Operation;
-import java.util.Map;
-import java.util.List;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * AlterPartitionReassignments (KIP-455): answered as soon as the wish is committed. v1 can forbid that the number of replicas
@@ -29,11 +29,21 @@ public final class AlterPartitionReassignmentsHandler
     }
 
     @Override
-    public List<Change> changes(AlterPartitionReassignmentsRequest request, AlterPartitionReassignmentsResponse response) {
-Map<String, String> targets = new TreeMap<>();
-  request.topics().forEach(topic -> topic.partitions().forEach(partition -> targets.put(topic.name() + "-" + partition.partitionIndex(), partition.replicas() == null ? "cancel" : "replicas " + partition.replicas())));
-  return response.responses().stream().flatMap(topic -> topic.partitions().stream()
-   .map(partition -> Change.ofTopic(topic.name(), "partition " + partition.partitionIndex() + ": " + targets.get(topic.name() + "-" + partition.partitionIndex()), partition.errorCode()))).toList();
+    public List<Change> changes(
+            AlterPartitionReassignmentsRequest request, AlterPartitionReassignmentsResponse response) {
+        Map<String, String> targets = new TreeMap<>();
+        request.topics().forEach(topic -> topic.partitions()
+                .forEach(partition -> targets.put(
+                        topic.name() + "-" + partition.partitionIndex(),
+                        partition.replicas() == null ? "cancel" : "replicas " + partition.replicas())));
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(partition -> Change.ofTopic(
+                                topic.name(),
+                                "partition " + partition.partitionIndex() + ": "
+                                        + targets.get(topic.name() + "-" + partition.partitionIndex()),
+                                partition.errorCode())))
+                .toList();
     }
 
     @Override

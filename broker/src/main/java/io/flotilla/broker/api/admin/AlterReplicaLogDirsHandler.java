@@ -1,17 +1,16 @@
 package io.flotilla.broker.api.admin;
 
-import java.util.TreeMap;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -64,10 +64,17 @@ public final class AlterReplicaLogDirsHandler
 
     @Override
     public List<Change> changes(AlterReplicaLogDirsRequest request, AlterReplicaLogDirsResponse response) {
-Map<String, String> targets = new TreeMap<>();
-  request.dirs().forEach(dir -> dir.topics().forEach(topic -> topic.partitions().forEach(partition -> targets.put(topic.name() + "-" + partition, dir.path()))));
-  return response.results().stream().flatMap(topic -> topic.partitions().stream()
-   .map(partition -> Change.ofTopic(topic.topicName(), "partition " + partition.partitionIndex() + " to " + targets.get(topic.topicName() + "-" + partition.partitionIndex()), partition.errorCode()))).toList();
+        Map<String, String> targets = new TreeMap<>();
+        request.dirs().forEach(dir -> dir.topics().forEach(topic -> topic.partitions()
+                .forEach(partition -> targets.put(topic.name() + "-" + partition, dir.path()))));
+        return response.results().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(partition -> Change.ofTopic(
+                                topic.topicName(),
+                                "partition " + partition.partitionIndex() + " to "
+                                        + targets.get(topic.topicName() + "-" + partition.partitionIndex()),
+                                partition.errorCode())))
+                .toList();
     }
 
     @Override

@@ -1,18 +1,18 @@
 package io.flotilla.broker.api.admin;
 
-import java.util.TreeMap;
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import java.util.Map;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** CreatePartitions (KIP-195). All versions mean the same. */
@@ -40,15 +40,23 @@ public final class CreatePartitionsHandler
 
     @Override
     public Access<CreatePartitionsRequest, CreatePartitionsResponse> access() {
-        return Access.each(CreatePartitionsRequest::topics, Access.right(Operation.ALTER, ResourceType.TOPIC, CreatePartitionsRequest.Topic::name), (request, part) -> new CreatePartitionsRequest(part, request.timeoutMs(), request.validateOnly()), (a, b) -> new CreatePartitionsResponse(0, Access.concat(a.results(), b.results())));
+        return Access.each(
+                CreatePartitionsRequest::topics,
+                Access.right(Operation.ALTER, ResourceType.TOPIC, CreatePartitionsRequest.Topic::name),
+                (request, part) -> new CreatePartitionsRequest(part, request.timeoutMs(), request.validateOnly()),
+                (a, b) -> new CreatePartitionsResponse(0, Access.concat(a.results(), b.results())));
     }
 
     @Override
     public List<Change> changes(CreatePartitionsRequest request, CreatePartitionsResponse response) {
-if (request.validateOnly()) { return List.of(); }
-   Map<String, Integer> counts = new TreeMap<>();
-   request.topics().forEach(topic -> counts.put(topic.name(), topic.count()));
-   return response.results().stream().map(topic -> Change.ofTopic(topic.name(), "partitions " + counts.get(topic.name()), topic.errorCode())).toList();
+        if (request.validateOnly()) {
+            return List.of();
+        }
+        Map<String, Integer> counts = new TreeMap<>();
+        request.topics().forEach(topic -> counts.put(topic.name(), topic.count()));
+        return response.results().stream()
+                .map(topic -> Change.ofTopic(topic.name(), "partitions " + counts.get(topic.name()), topic.errorCode()))
+                .toList();
     }
 
     @Override

@@ -1,22 +1,22 @@
 package io.flotilla.broker.api.admin;
 
-import java.util.TreeMap;
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.security.acl.Operation;
-import java.util.Map;
-import io.flotilla.broker.metadata.ConfigResource;
-import java.util.stream.Collectors;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** CreateTopics. v4 lets partitions and replicas default (KIP-464), v5 returns the configuration (KIP-525), v7 the topic id. */
 public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopicsRequest, CreateTopicsResponse> {
@@ -36,31 +36,56 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
                             .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
                             .map(CreateTopicsResponse.Topic::name)
                             .toList();
-            return newLeaders.await(context.loop(), created, request.timeoutMs(), hideConfigs(context.permissions(), response));
+            return newLeaders.await(
+                    context.loop(), created, request.timeoutMs(), hideConfigs(context.permissions(), response));
         });
     }
 
     @Override
     public Access<CreateTopicsRequest, CreateTopicsResponse> access() {
-        return Access.each(CreateTopicsRequest::topics, (permissions, topic) -> permissions.checkCreateTopic(topic.name()) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED, (request, part) -> new CreateTopicsRequest(part, request.timeoutMs(), request.validateOnly()), (a, b) -> new CreateTopicsResponse(0, Access.concat(a.topics(), b.topics())));
+        return Access.each(
+                CreateTopicsRequest::topics,
+                (permissions, topic) -> permissions.checkCreateTopic(topic.name())
+                        ? ErrorCode.NONE
+                        : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                (request, part) -> new CreateTopicsRequest(part, request.timeoutMs(), request.validateOnly()),
+                (a, b) -> new CreateTopicsResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override
     public List<Change> changes(CreateTopicsRequest request, CreateTopicsResponse response) {
-if (request.validateOnly()) { return List.of(); }
-   Map<String, String> details = new TreeMap<>();
-   request.topics().forEach(topic -> details.put(topic.name(), detail(topic)));
-   return response.topics().stream().map(topic -> Change.ofTopic(topic.name(), details.get(topic.name()), topic.errorCode())).toList();
-   }
+        if (request.validateOnly()) {
+            return List.of();
+        }
+        Map<String, String> details = new TreeMap<>();
+        request.topics().forEach(topic -> details.put(topic.name(), detail(topic)));
+        return response.topics().stream()
+                .map(topic -> Change.ofTopic(topic.name(), details.get(topic.name()), topic.errorCode()))
+                .toList();
+    }
 
-   private static String detail(CreateTopicsRequest.Topic topic) {
-   return "partitions " + topic.numPartitions() + ", replicas " + topic.replicationFactor() + topic.configs().stream().map(config -> ", " + ConfigAccess.setting(ConfigResource.TOPIC, config.name(), config.value())).collect(Collectors.joining());
-   }
+    private static String detail(CreateTopicsRequest.Topic topic) {
+        return "partitions " + topic.numPartitions() + ", replicas " + topic.replicationFactor()
+                + topic.configs().stream()
+                        .map(config -> ", " + ConfigAccess.setting(ConfigResource.TOPIC, config.name(), config.value()))
+                        .collect(Collectors.joining());
+    }
 
-   /** Removes the settings of the topics whose configuration the sender may not describe. */
-   private static CreateTopicsResponse hideConfigs(Permissions permissions, CreateTopicsResponse response) {
-   return new CreateTopicsResponse(response.throttleTimeMs(), response.topics().stream().map(topic -> topic.errorCode() != ErrorCode.NONE.code() || permissions.has(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name()) ? topic
-      : CreateTopicsResponse.Topic.builder().name(topic.name()).topicId(topic.topicId()).errorMessage(null).topicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()).build()).toList());
+    /** Removes the settings of the topics whose configuration the sender may not describe. */
+    private static CreateTopicsResponse hideConfigs(Permissions permissions, CreateTopicsResponse response) {
+        return new CreateTopicsResponse(
+                response.throttleTimeMs(),
+                response.topics().stream()
+                        .map(topic -> topic.errorCode() != ErrorCode.NONE.code()
+                                        || permissions.has(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name())
+                                ? topic
+                                : CreateTopicsResponse.Topic.builder()
+                                        .name(topic.name())
+                                        .topicId(topic.topicId())
+                                        .errorMessage(null)
+                                        .topicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
+                                        .build())
+                        .toList());
     }
 
     @Override

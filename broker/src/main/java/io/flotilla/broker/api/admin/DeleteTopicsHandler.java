@@ -1,31 +1,31 @@
 package io.flotilla.broker.api.admin;
 
-import java.util.concurrent.CompletableFuture;
-import io.flotilla.broker.metadata.Identifiers;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** DeleteTopics. Up to v5 by name; v6 by name or id. */
 public final class DeleteTopicsHandler extends MetadataLeaderHandler<DeleteTopicsRequest, DeleteTopicsResponse> {
     private final MetadataLeader leader;
 
-public DeleteTopicsHandler(MetadataLeader leader) {
+    public DeleteTopicsHandler(MetadataLeader leader) {
         super(ApiKey.DELETE_TOPICS, leader, ClusterController::deleteTopics);
-   this.leader = leader;
-   }
+        this.leader = leader;
+    }
 
-   @Override
-   public CompletableFuture<DeleteTopicsResponse> handle(RequestContext context, DeleteTopicsRequest request) {
-   return leader.run(controller -> controller.deleteTopics(request, context.permissions()));
-   }
+    @Override
+    public CompletableFuture<DeleteTopicsResponse> handle(RequestContext context, DeleteTopicsRequest request) {
+        return leader.run(controller -> controller.deleteTopics(request, context.permissions()));
+    }
 
     /** Only the controller knows for certain which topic an id names, so it checks. */
     @Override
@@ -35,8 +35,11 @@ public DeleteTopicsHandler(MetadataLeader leader) {
 
     @Override
     public List<Change> changes(DeleteTopicsRequest request, DeleteTopicsResponse response) {
-return response.responses().stream().filter(topic -> topic.errorCode() != ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
-   .map(topic -> Change.ofTopic(topic.name() == null ? Identifiers.text(topic.topicId()) : topic.name(), "", topic.errorCode())).toList();
+        return response.responses().stream()
+                .filter(topic -> topic.errorCode() != ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
+                .map(topic -> Change.ofTopic(
+                        topic.name() == null ? Identifiers.text(topic.topicId()) : topic.name(), "", topic.errorCode()))
+                .toList();
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
@@ -12,9 +10,11 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
@@ -70,7 +70,13 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
 
     @Override
     public Access<DescribeConfigsRequest, DescribeConfigsResponse> access() {
-        return Access.each(DescribeConfigsRequest::resources, (permissions, resource) -> ConfigAccess.check(permissions, Operation.DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()), (request, part) -> new DescribeConfigsRequest(part, request.includeSynonyms(), request.includeDocumentation()), (a, b) -> new DescribeConfigsResponse(0, Access.concat(a.results(), b.results())));
+        return Access.each(
+                DescribeConfigsRequest::resources,
+                (permissions, resource) -> ConfigAccess.check(
+                        permissions, Operation.DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()),
+                (request, part) ->
+                        new DescribeConfigsRequest(part, request.includeSynonyms(), request.includeDocumentation()),
+                (a, b) -> new DescribeConfigsResponse(0, Access.concat(a.results(), b.results())));
     }
 
     @Override

@@ -1,17 +1,17 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
@@ -85,11 +85,14 @@ public final class DescribeTopicPartitionsHandler
         while (next == null && names.hasNext()) {
             String name = names.next();
             if (!permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
-   topics.add(Topic.builder().name(name).errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()).build());
-   continue;
-   }
-   int operations = permissions.operations(ResourceType.TOPIC, name);
-   TopicInfo topic = image.topic(name);
+                topics.add(Topic.builder()
+                        .name(name)
+                        .errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
+                        .build());
+                continue;
+            }
+            int operations = permissions.operations(ResourceType.TOPIC, name);
+            TopicInfo topic = image.topic(name);
             if (topic == null) {
                 topics.add(unknown(name, operations));
                 continue;
@@ -110,10 +113,14 @@ public final class DescribeTopicPartitionsHandler
                 .build();
     }
 
-    private static Iterator<String> names(DescribeTopicPartitionsRequest request, MetadataImage image, Permissions permissions) {
+    private static Iterator<String> names(
+            DescribeTopicPartitionsRequest request, MetadataImage image, Permissions permissions) {
         String from = request.cursor() == null ? "" : request.cursor().topicName();
         if (request.topics().isEmpty()) {
-            return image.topicsFrom(from).stream().map(TopicInfo::name).filter(name -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, name)).iterator();
+            return image.topicsFrom(from).stream()
+                    .map(TopicInfo::name)
+                    .filter(name -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, name))
+                    .iterator();
         }
         SortedSet<String> asked = new TreeSet<>();
         request.topics().forEach(topic -> asked.add(topic.name()));

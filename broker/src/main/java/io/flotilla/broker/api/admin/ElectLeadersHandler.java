@@ -1,17 +1,17 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.LeaderTransfer;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ElectLeadersRequest;
@@ -78,9 +78,12 @@ public final class ElectLeadersHandler implements Handler<ElectLeadersRequest, E
 
     @Override
     public List<Change> changes(ElectLeadersRequest request, ElectLeadersResponse response) {
-return response.replicaElectionResults().stream().flatMap(topic -> topic.partitionResult().stream()
-   .filter(partition -> partition.errorCode() != ErrorCode.ELECTION_NOT_NEEDED.code())
-   .map(partition -> Change.ofTopic(topic.topic(), "partition " + partition.partitionId(), partition.errorCode()))).toList();
+        return response.replicaElectionResults().stream()
+                .flatMap(topic -> topic.partitionResult().stream()
+                        .filter(partition -> partition.errorCode() != ErrorCode.ELECTION_NOT_NEEDED.code())
+                        .map(partition -> Change.ofTopic(
+                                topic.topic(), "partition " + partition.partitionId(), partition.errorCode())))
+                .toList();
     }
 
     @Override

@@ -1,20 +1,20 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest.Resource;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** IncrementalAlterConfigs (KIP-339): sets and takes back single values. Each broker changes its own loggers. */
@@ -57,23 +57,43 @@ public final class IncrementalAlterConfigsHandler
 
     @Override
     public Access<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> access() {
-        return Access.each(IncrementalAlterConfigsRequest::resources, (permissions, resource) -> ConfigAccess.check(permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()), (request, part) -> new IncrementalAlterConfigsRequest(part, request.validateOnly()), (a, b) -> new IncrementalAlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
+        return Access.each(
+                IncrementalAlterConfigsRequest::resources,
+                (permissions, resource) -> ConfigAccess.check(
+                        permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()),
+                (request, part) -> new IncrementalAlterConfigsRequest(part, request.validateOnly()),
+                (a, b) -> new IncrementalAlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
     }
 
     @Override
     public List<Change> changes(IncrementalAlterConfigsRequest request, IncrementalAlterConfigsResponse response) {
-if (request.validateOnly()) { return List.of(); }
-   Map<ConfigResource, List<String>> settings = new HashMap<>();
-   request.resources().forEach(resource -> settings.put(new ConfigResource(resource.resourceType(), resource.resourceName()),
-      resource.configs().stream().map(config -> verb(config.configOperation()) + ConfigAccess.setting(resource.resourceType(), config.name(), config.value())).toList()));
-   return response.responses().stream().map(result -> {
-     ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
-     return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
-   }).toList();
-  }
+        if (request.validateOnly()) {
+            return List.of();
+        }
+        Map<ConfigResource, List<String>> settings = new HashMap<>();
+        request.resources()
+                .forEach(resource -> settings.put(
+                        new ConfigResource(resource.resourceType(), resource.resourceName()),
+                        resource.configs().stream()
+                                .map(config -> verb(config.configOperation())
+                                        + ConfigAccess.setting(resource.resourceType(), config.name(), config.value()))
+                                .toList()));
+        return response.responses().stream()
+                .map(result -> {
+                    ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
+                    return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
+                })
+                .toList();
+    }
 
-  private static String verb(byte operation) {
-  return switch (operation) { case 0 -> "set "; case 1 -> "delete "; case 2 -> "append "; case 3 -> "subtract "; default -> "invalid "; };
+    private static String verb(byte operation) {
+        return switch (operation) {
+            case 0 -> "set ";
+            case 1 -> "delete ";
+            case 2 -> "append ";
+            case 3 -> "subtract ";
+            default -> "invalid ";
+        };
     }
 
     @Override

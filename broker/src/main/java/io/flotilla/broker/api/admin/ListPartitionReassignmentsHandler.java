@@ -1,9 +1,9 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;

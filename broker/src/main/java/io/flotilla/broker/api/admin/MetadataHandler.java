@@ -1,13 +1,5 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.security.audit.AuditEvent;
-import java.util.TreeMap;
-import io.flotilla.broker.security.audit.AuditLog;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ClusterView;
@@ -15,9 +7,16 @@ import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.AuditEvent;
+import io.flotilla.broker.security.audit.AuditLog;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -47,16 +47,16 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
     private final ClusterView cluster;
     private final TopicCreator creator;
     private final boolean autoCreate;
-private final AuditLog audit;
+    private final AuditLog audit;
 
     /** @param autoCreate whether topics are created for clients that allow it ({@code auto.create.topics.enable}) */
     public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate) {
-   this(cluster, creator, autoCreate, AuditLog.OFF);
-   }
+        this(cluster, creator, autoCreate, AuditLog.OFF);
+    }
 
-   /** Like the shorter form, and records who had topics created. */
-   public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate, AuditLog audit) {
-   this.audit = audit;
+    /** Like the shorter form, and records who had topics created. */
+    public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate, AuditLog audit) {
+        this.audit = audit;
         this.cluster = cluster;
         this.creator = creator;
         this.autoCreate = autoCreate;
@@ -74,21 +74,26 @@ private final AuditLog audit;
                     new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, "this broker has no cluster metadata yet"));
         }
         Map<String, ErrorCode> outcomes = new TreeMap<>();
-   List<String> missing = new ArrayList<>();
-   if (autoCreate && request.allowAutoTopicCreation()) {
-   for (String name : missing(request, context.permissions())) {
-   if (context.permissions().checkCreateTopic(name)) { missing.add(name); } else { outcomes.put(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED); }
-   }
-   }
+        List<String> missing = new ArrayList<>();
+        if (autoCreate && request.allowAutoTopicCreation()) {
+            for (String name : missing(request, context.permissions())) {
+                if (context.permissions().checkCreateTopic(name)) {
+                    missing.add(name);
+                } else {
+                    outcomes.put(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+                }
+            }
+        }
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(answer(context, request, outcomes));
         }
         return creator.create(missing.stream().map(TopicCreator::withDefaults).toList())
                 .thenApply(created -> {
-   created.forEach((name, error) -> audit.record(new AuditEvent.Changed(context.caller(api()), Change.ofTopic(name, "automatic creation", error.code()))));
-   outcomes.putAll(created);
-   return answer(context, request, outcomes);
-   });
+                    created.forEach((name, error) -> audit.record(new AuditEvent.Changed(
+                            context.caller(api()), Change.ofTopic(name, "automatic creation", error.code()))));
+                    outcomes.putAll(created);
+                    return answer(context, request, outcomes);
+                });
     }
 
     @Override
@@ -100,7 +105,8 @@ private final AuditLog audit;
     public MetadataResponse error(RequestContext context, MetadataRequest request, ErrorCode error, String message) {
         List<MetadataResponse.Topic> topics = new ArrayList<>();
         if (request.topics() != null) {
-            request.topics().forEach(topic -> topics.add(failed(context, topic, error).build()));
+            request.topics()
+                    .forEach(topic -> topics.add(failed(context, topic, error).build()));
         }
         return MetadataResponse.builder().topics(topics).errorCode(error.code()).build();
     }
@@ -128,7 +134,8 @@ private final AuditLog audit;
                 .filter(topic -> !byId(topic) && topic.name() != null)
                 .map(MetadataRequest.Topic::name)
                 .filter(name -> image.topic(name) == null && TopicNames.problem(name) == null)
-                .filter(name -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, name)).distinct()
+                .filter(name -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, name))
+                .distinct()
                 .toList();
     }
 
@@ -137,19 +144,23 @@ private final AuditLog audit;
         MetadataImage image = cluster.image();
         List<MetadataResponse.Topic> topics = new ArrayList<>();
         if (asksForAll(context, request)) {
-            image.topics().stream().filter(topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())).forEach(topic -> topics.add(described(context, request, topic)));
+            image.topics().stream()
+                    .filter(topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                    .forEach(topic -> topics.add(described(context, request, topic)));
         } else {
             for (MetadataRequest.Topic asked : new LinkedHashSet<>(request.topics())) {
                 TopicInfo topic = byId(asked) ? image.topic(asked.topicId()) : named(image, asked.name());
                 String name = topic != null ? topic.name() : byId(asked) ? null : asked.name();
-   if (name != null && !context.permissions().check(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
-   topics.add(failed(context, asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED).build());
-   continue;
-   }
-   topics.add(
+                if (name != null && !context.permissions().check(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+                    topics.add(failed(context, asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+                            .build());
+                    continue;
+                }
+                topics.add(
                         topic != null
                                 ? described(context, request, topic)
-                                : withOperations(context, request, name, failed(context, asked, reason(asked, created))));
+                                : withOperations(
+                                        context, request, name, failed(context, asked, reason(asked, created))));
             }
         }
         MetadataResponse.Builder answer = MetadataResponse.builder();
@@ -204,7 +215,15 @@ private final AuditLog audit;
                     view.inSync(),
                     view.offline()));
         }
-        return withOperations(context, request, topic.name(), MetadataResponse.Topic.builder().name(topic.name()).topicId(topic.id()).isInternal(topic.internal()).partitions(partitions));
+        return withOperations(
+                context,
+                request,
+                topic.name(),
+                MetadataResponse.Topic.builder()
+                        .name(topic.name())
+                        .topicId(topic.id())
+                        .isInternal(topic.internal())
+                        .partitions(partitions));
     }
 
     /** A leader without the listener that the client uses is no leader for that client. */
@@ -219,7 +238,8 @@ private final AuditLog audit;
         return context.apiVersion() >= LISTENER_ERRORS ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.LEADER_NOT_AVAILABLE;
     }
 
-    private static MetadataResponse.Topic.Builder failed(RequestContext context, MetadataRequest.Topic asked, ErrorCode error) {
+    private static MetadataResponse.Topic.Builder failed(
+            RequestContext context, MetadataRequest.Topic asked, ErrorCode error) {
         boolean nullable = context.apiVersion() >= NULLABLE_NAMES;
         return MetadataResponse.Topic.builder()
                 .errorCode(error.code())
@@ -228,10 +248,12 @@ private final AuditLog audit;
     }
 
     /** With what is allowed, if asked for; on missing topics too, as in Kafka: clients read it before the error. */
-    private static MetadataResponse.Topic withOperations(RequestContext context, MetadataRequest request, String name, MetadataResponse.Topic.Builder topic) {
+    private static MetadataResponse.Topic withOperations(
+            RequestContext context, MetadataRequest request, String name, MetadataResponse.Topic.Builder topic) {
         if (request.includeTopicAuthorizedOperations()) {
-            topic.topicAuthorizedOperations(context.permissions().operations(ResourceType.TOPIC, name == null ? "" : name));
-}
-return topic.build();
+            topic.topicAuthorizedOperations(
+                    context.permissions().operations(ResourceType.TOPIC, name == null ? "" : name));
+        }
+        return topic.build();
     }
 }

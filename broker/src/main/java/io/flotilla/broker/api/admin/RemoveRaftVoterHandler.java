@@ -1,15 +1,15 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import java.util.List;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.RemoveRaftVoterResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** RemoveRaftVoter (KIP-853): a voter of the metadata group only follows it from now on. Answered when that is so. */
@@ -49,7 +49,7 @@ public final class RemoveRaftVoterHandler
 
     @Override
     public List<Change> changes(RemoveRaftVoterRequest request, RemoveRaftVoterResponse response) {
-return List.of(Change.ofCluster("voter " + request.voterId(), response.errorCode()));
+        return List.of(Change.ofCluster("voter " + request.voterId(), response.errorCode()));
     }
 
     @Override

@@ -1,15 +1,15 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import java.util.List;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UnregisterBrokerResponse;
+import java.util.List;
 
 /**
  * UnregisterBroker (KIP-631): the cluster forgets a broker that is gone for good. Unlike Kafka, it refuses that of one that is alive
@@ -28,7 +28,7 @@ public final class UnregisterBrokerHandler
 
     @Override
     public List<Change> changes(UnregisterBrokerRequest request, UnregisterBrokerResponse response) {
-return List.of(Change.ofCluster("broker " + request.brokerId(), response.errorCode()));
+        return List.of(Change.ofCluster("broker " + request.brokerId(), response.errorCode()));
     }
 
     @Override

@@ -1,15 +1,15 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.security.acl.Operation;
-import java.util.List;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** UpdateFeatures (KIP-584): raises feature levels. Unlike Kafka, Flotilla refuses every downgrade. */
@@ -26,8 +26,13 @@ public final class UpdateFeaturesHandler extends MetadataLeaderHandler<UpdateFea
 
     @Override
     public List<Change> changes(UpdateFeaturesRequest request, UpdateFeaturesResponse response) {
-if (request.validateOnly()) { return List.of(); }
-  return request.featureUpdates().stream().map(update -> Change.ofCluster(update.feature() + "=" + update.maxVersionLevel(), response.errorCode())).toList();
+        if (request.validateOnly()) {
+            return List.of();
+        }
+        return request.featureUpdates().stream()
+                .map(update ->
+                        Change.ofCluster(update.feature() + "=" + update.maxVersionLevel(), response.errorCode()))
+                .toList();
     }
 
     @Override

@@ -1,17 +1,17 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
@@ -94,13 +94,23 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
 
     @Override
     public Access<DeleteRecordsRequest, DeleteRecordsResponse> access() {
-        return Access.each(DeleteRecordsRequest::topics, Access.right(Operation.DELETE, ResourceType.TOPIC, DeleteRecordsRequest.Topic::name), (request, part) -> new DeleteRecordsRequest(part, request.timeoutMs()), (a, b) -> new DeleteRecordsResponse(0, Access.concat(a.topics(), b.topics())));
+        return Access.each(
+                DeleteRecordsRequest::topics,
+                Access.right(Operation.DELETE, ResourceType.TOPIC, DeleteRecordsRequest.Topic::name),
+                (request, part) -> new DeleteRecordsRequest(part, request.timeoutMs()),
+                (a, b) -> new DeleteRecordsResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override
     public List<Change> changes(DeleteRecordsRequest request, DeleteRecordsResponse response) {
-return response.topics().stream().flatMap(topic -> topic.partitions().stream()
-   .map(partition -> Change.ofTopic(topic.name(), "partition " + partition.partitionIndex() + " starts at offset " + partition.lowWatermark(), partition.errorCode()))).toList();
+        return response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(partition -> Change.ofTopic(
+                                topic.name(),
+                                "partition " + partition.partitionIndex() + " starts at offset "
+                                        + partition.lowWatermark(),
+                                partition.errorCode())))
+                .toList();
     }
 
     @Override

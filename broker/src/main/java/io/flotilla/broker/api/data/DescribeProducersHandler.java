@@ -1,13 +1,13 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -89,7 +89,11 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
 
     @Override
     public Access<DescribeProducersRequest, DescribeProducersResponse> access() {
-        return Access.each(DescribeProducersRequest::topics, Access.right(Operation.READ, ResourceType.TOPIC, DescribeProducersRequest.Topic::name), (request, part) -> new DescribeProducersRequest(part), (a, b) -> new DescribeProducersResponse(0, Access.concat(a.topics(), b.topics())));
+        return Access.each(
+                DescribeProducersRequest::topics,
+                Access.right(Operation.READ, ResourceType.TOPIC, DescribeProducersRequest.Topic::name),
+                (request, part) -> new DescribeProducersRequest(part),
+                (a, b) -> new DescribeProducersResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override

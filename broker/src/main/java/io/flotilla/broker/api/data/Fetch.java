@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.FetchResponse;
@@ -49,7 +49,9 @@ final class Fetch {
      */
     Fetch(
             EventLoop loop,
-            Partitions partitions, Permissions permissions, List<FetchSession.Wanted> wanted,
+            Partitions partitions,
+            Permissions permissions,
+            List<FetchSession.Wanted> wanted,
             NodeSet nearer,
             Limits limits,
             long nowNanos) {
@@ -61,17 +63,20 @@ final class Fetch {
         this.timeUp = limits.maxWaitMs() <= 0;
         MetadataImage image = partitions.image();
         TopicInfo topic = null;
-boolean allowed = false;
+        boolean allowed = false;
         FetchSession.Key last = null;
         for (FetchSession.Wanted partition : wanted) {
             FetchSession.Key key = partition.key;
             boolean byId = !Message.ZERO_UUID.equals(key.topicId());
             if (last == null || !last.isOfTopic(key)) {
                 topic = Partitions.topic(image, key.topic(), key.topicId());
-allowed = Partitions.allows(permissions, Operation.READ, topic, key.topic(), byId);
+                allowed = Partitions.allows(permissions, Operation.READ, topic, key.topic(), byId);
             }
             last = key;
-            parts.add(new FetchPart(partition, allowed ? partitions.find(topic, byId, key.partition()) : Partitions.Found.DENIED, limits.readCommitted()));
+            parts.add(new FetchPart(
+                    partition,
+                    allowed ? partitions.find(topic, byId, key.partition()) : Partitions.Found.DENIED,
+                    limits.readCommitted()));
         }
         if (!timeUp) {
             timer = loop.schedule(this::timeIsUp, limits.maxWaitMs());

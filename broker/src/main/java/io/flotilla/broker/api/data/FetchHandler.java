@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -58,7 +58,8 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             throw new ApiException(ErrorCode.INVALID_REQUEST, "replicas are replicated by Raft, not by Fetch");
         }
         boolean readCommitted = IsolationLevel.isReadCommitted(request.isolationLevel());
-        FetchSessions.Opened found = sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, context.principal());
+        FetchSessions.Opened found =
+                sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, context.principal());
         if (found instanceof FetchSessions.Opened.Session opened) {
             List<FetchSession.Wanted> wanted = opened.session().wanted();
             int maxBytes = Math.max(1, Math.min(request.maxBytes(), fetchMaxBytes)); // one batch is sent in any case
@@ -68,7 +69,8 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                     Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs(),
                     readCommitted);
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
-            return new Fetch(context.loop(), partitions, context.permissions(), wanted, nearer, limits, clock.nanoTime())
+            return new Fetch(
+                            context.loop(), partitions, context.permissions(), wanted, nearer, limits, clock.nanoTime())
                     .run(context.apiVersion())
                     .thenApply(answers -> respond(context, opened, wanted, answers));
         }

@@ -51,23 +51,23 @@ final class FetchSession {
 
     private final int id;
     private final boolean byId;
-private final Principal owner;
+    private final Principal owner;
     private final Map<Key, Wanted> wanted = new LinkedHashMap<>();
     private final AtomicBoolean busy = new AtomicBoolean();
     private int nextEpoch = 1;
     private volatile long lastUsedNanos;
 
     FetchSession(int id, boolean byId, Principal owner) {
-this.owner = owner;
+        this.owner = owner;
         this.id = id;
         this.byId = byId;
     }
 
     Principal owner() {
-return owner;
-}
+        return owner;
+    }
 
-int id() {
+    int id() {
         return id;
     }
 

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import java.util.Comparator;
@@ -60,7 +60,8 @@ public final class FetchSessions {
      */
     Opened open(FetchRequest request, boolean byId, Principal principal) {
         if (request.sessionEpoch() == FINAL_EPOCH || request.sessionEpoch() == INITIAL_EPOCH) {
-            sessions.computeIfPresent(request.sessionId(), (id, old) -> old.owner().equals(principal) ? null : old);
+            sessions.computeIfPresent(
+                    request.sessionId(), (id, old) -> old.owner().equals(principal) ? null : old);
             boolean keep = request.sessionEpoch() == INITIAL_EPOCH && makeRoom();
             FetchSession session = new FetchSession(keep ? newId() : NO_SESSION, byId, principal);
             session.enter(clock.nanoTime());

@@ -1,13 +1,13 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.RecordPosition;
@@ -180,7 +180,12 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
 
     @Override
     public Access<ListOffsetsRequest, ListOffsetsResponse> access() {
-        return Access.each(ListOffsetsRequest::topics, Access.right(Operation.DESCRIBE, ResourceType.TOPIC, ListOffsetsRequest.Topic::name), (request, part) -> new ListOffsetsRequest(request.replicaId(), request.isolationLevel(), part, request.timeoutMs()), (a, b) -> new ListOffsetsResponse(0, Access.concat(a.topics(), b.topics())));
+        return Access.each(
+                ListOffsetsRequest::topics,
+                Access.right(Operation.DESCRIBE, ResourceType.TOPIC, ListOffsetsRequest.Topic::name),
+                (request, part) -> new ListOffsetsRequest(
+                        request.replicaId(), request.isolationLevel(), part, request.timeoutMs()),
+                (a, b) -> new ListOffsetsResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -106,7 +106,14 @@ public final class OffsetForLeaderEpochHandler
 
     @Override
     public Access<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> access() {
-        return Access.each(OffsetForLeaderEpochRequest::topics, (permissions, topic) -> permissions.hasOnCluster(Operation.CLUSTER_ACTION) || permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic.topic()) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED, (request, part) -> new OffsetForLeaderEpochRequest(request.replicaId(), part), (a, b) -> new OffsetForLeaderEpochResponse(0, Access.concat(a.topics(), b.topics())));
+        return Access.each(
+                OffsetForLeaderEpochRequest::topics,
+                (permissions, topic) -> permissions.hasOnCluster(Operation.CLUSTER_ACTION)
+                                || permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic.topic())
+                        ? ErrorCode.NONE
+                        : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                (request, part) -> new OffsetForLeaderEpochRequest(request.replicaId(), part),
+                (a, b) -> new OffsetForLeaderEpochResponse(0, Access.concat(a.topics(), b.topics())));
     }
 
     @Override

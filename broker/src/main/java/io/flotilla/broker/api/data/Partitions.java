@@ -1,8 +1,5 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.LeaderTable;
@@ -12,6 +9,9 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
 import java.util.UUID;
@@ -36,9 +36,9 @@ public final class Partitions {
      * @param error NONE when there is a replica here that works
      */
     public record Found(PartitionId id, Replica replica, ErrorCode error) {
-   /** A partition of a topic that the client may not use, whether or not it exists. */
-   static final Found DENIED = new Found(null, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-   }
+        /** A partition of a topic that the client may not use, whether or not it exists. */
+        static final Found DENIED = new Found(null, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    }
 
     /** The newest image, for look-ups that belong together. */
     public MetadataImage image() {
@@ -55,8 +55,10 @@ public final class Partitions {
      *
      * @param topic as found above
      */
-    public static boolean allows(Permissions permissions, Operation operation, TopicInfo topic, String name, boolean byId) {
-        return topic == null && byId || permissions.check(operation, ResourceType.TOPIC, topic == null ? name : topic.name());
+    public static boolean allows(
+            Permissions permissions, Operation operation, TopicInfo topic, String name, boolean byId) {
+        return topic == null && byId
+                || permissions.check(operation, ResourceType.TOPIC, topic == null ? name : topic.name());
     }
 
     /**

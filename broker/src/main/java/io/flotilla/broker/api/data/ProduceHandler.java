@@ -1,9 +1,5 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.LeaderTable.Leader;
@@ -14,10 +10,14 @@ import io.flotilla.broker.replica.Acks;
 import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Recompressor;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -82,11 +82,13 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             TopicInfo info = Partitions.topic(image, topic.name(), topic.topicId());
             boolean byId = !Message.ZERO_UUID.equals(topic.topicId());
             boolean allowed = Partitions.allows(context.permissions(), Operation.WRITE, info, topic.name(), byId);
-boolean forbidden = info != null && info.internal() && !ADMIN_CLIENT_ID.equals(context.clientId());
+            boolean forbidden = info != null && info.internal() && !ADMIN_CLIENT_ID.equals(context.clientId());
             for (ProduceRequest.Partition partition : topic.partitionData()) {
-                Partitions.Found found = !allowed ? Partitions.Found.DENIED : forbidden
-                        ? new Partitions.Found(null, null, ErrorCode.INVALID_TOPIC_EXCEPTION)
-                        : partitions.find(info, byId, partition.index());
+                Partitions.Found found = !allowed
+                        ? Partitions.Found.DENIED
+                        : forbidden
+                                ? new Partitions.Found(null, null, ErrorCode.INVALID_TOPIC_EXCEPTION)
+                                : partitions.find(info, byId, partition.index());
                 produce(context, partition, found, deadline, slot++, answers);
             }
         }
@@ -166,19 +168,25 @@ boolean forbidden = info != null && info.internal() && !ADMIN_CLIENT_ID.equals(c
     }
 
     private static ErrorCode checkTransactionalId(Permissions permissions, ProduceRequest request) {
-   for (ProduceRequest.Topic topic : request.topicData()) {
-   for (ProduceRequest.Partition partition : topic.partitionData()) {
-   ByteBuf records = partition.records();
-   if (records != null && records.readableBytes() >= RecordBatch.HEADER_BYTES && new RecordBatch().wrap(records, records.readerIndex()).isTransactional()) {
-   String id = request.transactionalId();
-   return id != null && permissions.check(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, id) ? ErrorCode.NONE : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-   }
-   }
-   }
-   return ErrorCode.NONE;
-   }
+        for (ProduceRequest.Topic topic : request.topicData()) {
+            for (ProduceRequest.Partition partition : topic.partitionData()) {
+                ByteBuf records = partition.records();
+                if (records != null
+                        && records.readableBytes() >= RecordBatch.HEADER_BYTES
+                        && new RecordBatch()
+                                .wrap(records, records.readerIndex())
+                                .isTransactional()) {
+                    String id = request.transactionalId();
+                    return id != null && permissions.check(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, id)
+                            ? ErrorCode.NONE
+                            : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+                }
+            }
+        }
+        return ErrorCode.NONE;
+    }
 
-   @Override
+    @Override
     public ProduceResponse error(RequestContext context, ProduceRequest request, ErrorCode error, String message) {
         if (request.acks() == 0) {
             return null;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Processors;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -54,10 +54,10 @@ public final class ProduceRounds implements Handler<ProduceRequest, ProduceRespo
         return handler.api();
     }
 
-@Override
-public Access<ProduceRequest, ProduceResponse> access() {
-return handler.access();
-}
+    @Override
+    public Access<ProduceRequest, ProduceResponse> access() {
+        return handler.access();
+    }
 
     @Override
     public CompletableFuture<ProduceResponse> handle(RequestContext context, ProduceRequest request) {

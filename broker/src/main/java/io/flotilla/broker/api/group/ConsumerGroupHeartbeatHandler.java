@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;

@@ -1,18 +1,18 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import java.util.List;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteGroupsResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** DeleteGroups (KIP-229): groups without members, and their offsets. */
@@ -42,12 +42,18 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
 
     @Override
     public Access<DeleteGroupsRequest, DeleteGroupsResponse> access() {
-        return Access.each(DeleteGroupsRequest::groupsNames, Access.right(Operation.DELETE, ResourceType.GROUP, id -> id), (request, part) -> new DeleteGroupsRequest(part), (a, b) -> new DeleteGroupsResponse(0, Access.concat(a.results(), b.results())));
+        return Access.each(
+                DeleteGroupsRequest::groupsNames,
+                Access.right(Operation.DELETE, ResourceType.GROUP, id -> id),
+                (request, part) -> new DeleteGroupsRequest(part),
+                (a, b) -> new DeleteGroupsResponse(0, Access.concat(a.results(), b.results())));
     }
 
     @Override
     public List<Change> changes(DeleteGroupsRequest request, DeleteGroupsResponse response) {
-return response.results().stream().map(group -> new Change(ResourceType.GROUP.name(), group.groupId(), "", group.errorCode())).toList();
+        return response.results().stream()
+                .map(group -> new Change(ResourceType.GROUP.name(), group.groupId(), "", group.errorCode()))
+                .toList();
     }
 
     @Override

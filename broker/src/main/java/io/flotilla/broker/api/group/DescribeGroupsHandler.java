@@ -1,13 +1,13 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupDescription;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeGroupsRequest;
@@ -36,7 +36,9 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
                         request.groups(),
                         id -> GroupCalls.part(
                                 coordinators.read(id, machine -> machine.describe(id)),
-                                found -> found == null ? missing(context, request, id) : described(context, request, found),
+                                found -> found == null
+                                        ? missing(context, request, id)
+                                        : described(context, request, found),
                                 error -> failed(id, error)))
                 .thenApply(groups ->
                         DescribeGroupsResponse.builder().groups(groups).build());
@@ -44,7 +46,11 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
 
     @Override
     public Access<DescribeGroupsRequest, DescribeGroupsResponse> access() {
-        return Access.each(DescribeGroupsRequest::groups, Access.right(Operation.DESCRIBE, ResourceType.GROUP, id -> id), (request, part) -> new DescribeGroupsRequest(part, request.includeAuthorizedOperations()), (a, b) -> new DescribeGroupsResponse(0, Access.concat(a.groups(), b.groups())));
+        return Access.each(
+                DescribeGroupsRequest::groups,
+                Access.right(Operation.DESCRIBE, ResourceType.GROUP, id -> id),
+                (request, part) -> new DescribeGroupsRequest(part, request.includeAuthorizedOperations()),
+                (a, b) -> new DescribeGroupsResponse(0, Access.concat(a.groups(), b.groups())));
     }
 
     @Override
@@ -55,7 +61,8 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
                 .build();
     }
 
-    private static DescribeGroupsResponse.Group described(RequestContext context, DescribeGroupsRequest request, GroupDescription group) {
+    private static DescribeGroupsResponse.Group described(
+            RequestContext context, DescribeGroupsRequest request, GroupDescription group) {
         DescribeGroupsResponse.Group.Builder described = DescribeGroupsResponse.Group.builder()
                 .groupId(group.groupId())
                 .groupState(group.state().label())
@@ -85,7 +92,7 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
             missing.errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code()).errorMessage("Group " + id + " not found.");
         } else if (request.includeAuthorizedOperations()) {
             // Without an error, clients expect them.
-missing.authorizedOperations(context.permissions().operations(ResourceType.GROUP, id));
+            missing.authorizedOperations(context.permissions().operations(ResourceType.GROUP, id));
         }
         return missing.build();
     }

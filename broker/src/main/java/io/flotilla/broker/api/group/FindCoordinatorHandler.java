@@ -1,13 +1,13 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.CoordinatorException;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -70,10 +70,10 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     }
 
     private FindCoordinatorResponse.Coordinator find(RequestContext context, byte type, String key) {
-   ResourceType resource = type == TRANSACTION ? ResourceType.TRANSACTIONAL_ID : ResourceType.GROUP;
-   if (!context.permissions().check(Operation.DESCRIBE, resource, key)) {
-   return nowhere(key, resource.denial(), resource.denial().message());
-   }
+        ResourceType resource = type == TRANSACTION ? ResourceType.TRANSACTIONAL_ID : ResourceType.GROUP;
+        if (!context.permissions().check(Operation.DESCRIBE, resource, key)) {
+            return nowhere(key, resource.denial(), resource.denial().message());
+        }
         if (type == TRANSACTION) {
             return nowhere(key, noTransactions(context), "transactions are not supported by this broker yet");
         }

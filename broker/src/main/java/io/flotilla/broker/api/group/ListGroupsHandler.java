@@ -1,14 +1,14 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.ListedGroup;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListGroupsRequest;
@@ -36,13 +36,14 @@ public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListG
     @Override
     public CompletableFuture<ListGroupsResponse> handle(RequestContext context, ListGroupsRequest request) {
         Permissions permissions = context.permissions();
-boolean seesAll = permissions.hasOnCluster(Operation.DESCRIBE);
-return GroupCalls.reply(coordinators.readAll(GroupMachine::list), lists -> {
+        boolean seesAll = permissions.hasOnCluster(Operation.DESCRIBE);
+        return GroupCalls.reply(coordinators.readAll(GroupMachine::list), lists -> {
             List<ListGroupsResponse.Group> groups = new ArrayList<>();
             for (List<ListedGroup> list : lists) {
                 for (ListedGroup group : list) {
                     if (passes(TYPE, request.typesFilter())
-                            && passes(group.state().label(), request.statesFilter()) && (seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))) {
+                            && passes(group.state().label(), request.statesFilter())
+                            && (seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))) {
                         groups.add(listed(group));
                     }
                 }

@@ -1,9 +1,6 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.api.data.Partitions;
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.CommitCommand.OffsetToCommit;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -12,8 +9,11 @@ import io.flotilla.broker.group.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetCommitRequest;
@@ -62,14 +62,14 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
         MetadataImage image = metadata.image();
         List<TopicInfo> known = new ArrayList<>(request.topics().size());
         List<ErrorCode> missing = new ArrayList<>(request.topics().size());
-ErrorCode unknownTopic = byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-List<OffsetToCommit> offsets = new ArrayList<>();
+        ErrorCode unknownTopic = byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+        List<OffsetToCommit> offsets = new ArrayList<>();
         for (OffsetCommitRequest.Topic asked : request.topics()) {
             TopicInfo topic = byId ? image.topic(asked.topicId()) : image.topic(asked.name());
             boolean allowed = Partitions.allows(context.permissions(), Operation.READ, topic, asked.name(), byId);
-   topic = allowed ? topic : null;
-   known.add(topic);
-   missing.add(allowed ? unknownTopic : ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+            topic = allowed ? topic : null;
+            known.add(topic);
+            missing.add(allowed ? unknownTopic : ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             for (OffsetCommitRequest.Partition partition : asked.partitions()) {
                 if (exists(topic, partition)) {
                     offsets.add(toCommit(topic, partition));
@@ -122,10 +122,10 @@ List<OffsetToCommit> offsets = new ArrayList<>();
     }
 
     /**
- * @param known for each topic asked; null if it is unknown or denied
- * @param results of the partitions that exist, in the order asked
- * @param missing for each topic asked, its error if it is not known
- */
+     * @param known for each topic asked; null if it is unknown or denied
+     * @param results of the partitions that exist, in the order asked
+     * @param missing for each topic asked, its error if it is not known
+     */
     private OffsetCommitResponse response(
             OffsetCommitRequest request, List<TopicInfo> known, List<ErrorCode> results, List<ErrorCode> missing) {
         MetadataImage image = metadata.image();

@@ -1,18 +1,16 @@
 package io.flotilla.broker.api.group;
 
-import java.util.Set;
-import java.util.stream.Collectors;
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetDeleteRequest;
@@ -20,7 +18,9 @@ import io.flotilla.wire.message.OffsetDeleteResponse;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** OffsetDelete (KIP-496): offsets of topics that nobody in the group reads any more. */
 public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, OffsetDeleteResponse> {
@@ -41,8 +41,12 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
     public CompletableFuture<OffsetDeleteResponse> handle(RequestContext context, OffsetDeleteRequest request) {
         MetadataImage image = metadata.image();
         List<TopicPartition> partitions = new ArrayList<>();
-        Set<String> denied = request.topics().stream().map(OffsetDeleteRequest.Topic::name).filter(name -> !context.permissions().check(Operation.READ, ResourceType.TOPIC, name)).collect(Collectors.toSet());
-   for (OffsetDeleteRequest.Topic asked : request.topics()) { TopicInfo topic = denied.contains(asked.name()) ? null : image.topic(asked.name());
+        Set<String> denied = request.topics().stream()
+                .map(OffsetDeleteRequest.Topic::name)
+                .filter(name -> !context.permissions().check(Operation.READ, ResourceType.TOPIC, name))
+                .collect(Collectors.toSet());
+        for (OffsetDeleteRequest.Topic asked : request.topics()) {
+            TopicInfo topic = denied.contains(asked.name()) ? null : image.topic(asked.name());
             asked.partitions().stream()
                     .filter(partition -> exists(topic, partition))
                     .forEach(partition ->
@@ -63,9 +67,16 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
 
     @Override
     public List<Change> changes(OffsetDeleteRequest request, OffsetDeleteResponse response) {
-List<Change> changes = new ArrayList<>();
-   response.topics().forEach(topic -> topic.partitions().forEach(partition -> changes.add(new Change(ResourceType.GROUP.name(), request.groupId(), "offset of " + topic.name() + "-" + partition.partitionIndex(), partition.errorCode()))));
-   return changes.isEmpty() ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode())) : changes;
+        List<Change> changes = new ArrayList<>();
+        response.topics().forEach(topic -> topic.partitions()
+                .forEach(partition -> changes.add(new Change(
+                        ResourceType.GROUP.name(),
+                        request.groupId(),
+                        "offset of " + topic.name() + "-" + partition.partitionIndex(),
+                        partition.errorCode()))));
+        return changes.isEmpty()
+                ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode()))
+                : changes;
     }
 
     @Override
@@ -85,16 +96,14 @@ List<Change> changes = new ArrayList<>();
         List<OffsetDeleteResponse.Topic> topics = new ArrayList<>();
         for (OffsetDeleteRequest.Topic asked : request.topics()) {
             boolean isDenied = denied.contains(asked.name());
-TopicInfo topic = isDenied ? null : image.topic(asked.name());
-ErrorCode missing = isDenied ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+            TopicInfo topic = isDenied ? null : image.topic(asked.name());
+            ErrorCode missing = isDenied ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
             topics.add(OffsetDeleteResponse.Topic.builder()
                     .name(asked.name())
                     .partitions(asked.partitions().stream()
                             .map(partition -> OffsetDeleteResponse.Partition.builder()
                                     .partitionIndex(partition.partitionIndex())
-                                    .errorCode((exists(topic, partition)
-                                                    ? next.next() : missing)
-                                            .code())
+                                    .errorCode((exists(topic, partition) ? next.next() : missing).code())
                                     .build())
                             .toList())
                     .build());

@@ -1,19 +1,19 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.api.data.Partitions;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.group.CommittedOffset;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
@@ -59,8 +59,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         MetadataImage image = metadata.image();
         return PartitionCalls.gather(
-                        groups(context, request),
-                        group -> fetchAllowed(context.permissions(), group, image, byId))
+                        groups(context, request), group -> fetchAllowed(context.permissions(), group, image, byId))
                 .thenApply(groups -> response(context, request, groups));
     }
 
@@ -80,28 +79,48 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
                         .toList());
     }
 
-    private CompletableFuture<OffsetFetchResponse.Group> fetchAllowed(Permissions permissions, OffsetFetchRequest.Group group, MetadataImage image, boolean byId) {
-   if (!permissions.check(Operation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
-   return CompletableFuture.completedFuture(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-   }
-   if (group.topics() == null) {
-   return fetchAll(group, image, byId).thenApply(all -> with(all, all.topics().stream().filter(topic -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())).toList()));
-   }
-   List<OffsetFetchRequest.GroupTopic> allowed = new ArrayList<>();
-   List<OffsetFetchResponse.GroupTopic> denied = new ArrayList<>();
-   for (OffsetFetchRequest.GroupTopic asked : group.topics()) {
-   TopicInfo topic = byId ? image.topic(asked.topicId()) : null;
-   if (Partitions.allows(permissions, Operation.DESCRIBE, topic, asked.name(), byId)) { allowed.add(asked); } else { denied.add(topic(asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED, () -> null)); }
-   }
-   return fetch(OffsetFetchRequest.Group.builder().groupId(group.groupId()).topics(allowed).build(), image, byId)
-     .thenApply(found -> found.errorCode() == ErrorCode.NONE.code() ? with(found, Access.concat(found.topics(), denied)) : found);
-   }
+    private CompletableFuture<OffsetFetchResponse.Group> fetchAllowed(
+            Permissions permissions, OffsetFetchRequest.Group group, MetadataImage image, boolean byId) {
+        if (!permissions.check(Operation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
+            return CompletableFuture.completedFuture(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
+        }
+        if (group.topics() == null) {
+            return fetchAll(group, image, byId)
+                    .thenApply(all -> with(
+                            all,
+                            all.topics().stream()
+                                    .filter(topic ->
+                                            permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                                    .toList()));
+        }
+        List<OffsetFetchRequest.GroupTopic> allowed = new ArrayList<>();
+        List<OffsetFetchResponse.GroupTopic> denied = new ArrayList<>();
+        for (OffsetFetchRequest.GroupTopic asked : group.topics()) {
+            TopicInfo topic = byId ? image.topic(asked.topicId()) : null;
+            if (Partitions.allows(permissions, Operation.DESCRIBE, topic, asked.name(), byId)) {
+                allowed.add(asked);
+            } else {
+                denied.add(topic(asked, ErrorCode.TOPIC_AUTHORIZATION_FAILED, () -> null));
+            }
+        }
+        return fetch(
+                        OffsetFetchRequest.Group.builder()
+                                .groupId(group.groupId())
+                                .topics(allowed)
+                                .build(),
+                        image,
+                        byId)
+                .thenApply(found -> found.errorCode() == ErrorCode.NONE.code()
+                        ? with(found, Access.concat(found.topics(), denied))
+                        : found);
+    }
 
-   private static OffsetFetchResponse.Group with(OffsetFetchResponse.Group group, List<OffsetFetchResponse.GroupTopic> topics) {
-   return new OffsetFetchResponse.Group(group.groupId(), topics, group.errorCode());
-   }
+    private static OffsetFetchResponse.Group with(
+            OffsetFetchResponse.Group group, List<OffsetFetchResponse.GroupTopic> topics) {
+        return new OffsetFetchResponse.Group(group.groupId(), topics, group.errorCode());
+    }
 
-   private CompletableFuture<OffsetFetchResponse.Group> fetch(
+    private CompletableFuture<OffsetFetchResponse.Group> fetch(
             OffsetFetchRequest.Group group, MetadataImage image, boolean byId) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (OffsetFetchRequest.GroupTopic asked : group.topics()) {

@@ -1,7 +1,5 @@
 package io.flotilla.broker.api.internal;
 
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
@@ -13,8 +11,10 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Shards;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.Remains;
 import io.flotilla.raft.core.PeerStatus;

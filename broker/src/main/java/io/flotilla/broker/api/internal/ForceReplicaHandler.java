@@ -1,30 +1,30 @@
 package io.flotilla.broker.api.internal;
 
-import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.security.acl.Operation;
-import java.util.List;
-import io.flotilla.broker.metadata.Identifiers;
-import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.Retry;
+import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Route;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.raft.core.Role;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -120,9 +120,14 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
 
     @Override
     public List<Change> changes(ForceReplicaRequest request, ForceReplicaResponse response) {
-TopicInfo topic = image.get().topic(request.topicId());
-  String unknown = request.topicId().equals(PartitionId.METADATA.topicId()) ? "__cluster_metadata" : Identifiers.text(request.topicId());
-  return List.of(Change.ofTopic(topic == null ? unknown : topic.name(), "unsafe recovery of partition " + request.partition(), response.errorCode()));
+        TopicInfo topic = image.get().topic(request.topicId());
+        String unknown = request.topicId().equals(PartitionId.METADATA.topicId())
+                ? "__cluster_metadata"
+                : Identifiers.text(request.topicId());
+        return List.of(Change.ofTopic(
+                topic == null ? unknown : topic.name(),
+                "unsafe recovery of partition " + request.partition(),
+                response.errorCode()));
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.flotilla.broker.api.internal;
 
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataBegunRequest;

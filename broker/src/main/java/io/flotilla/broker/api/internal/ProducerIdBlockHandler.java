@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.internal;
 
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProducerIdBlockRequest;

@@ -1,15 +1,15 @@
 package io.flotilla.broker.api.internal;
 
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TransferLeaderRequest;

@@ -1,22 +1,22 @@
 package io.flotilla.broker.api.security;
 
-import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.security.acl.Operation;
-import org.jspecify.annotations.NullMarked;
-import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.api.admin.MetadataLeader;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.CreateAclsResponse;
-import io.flotilla.wire.message.CreateAclsRequest;
-import java.util.concurrent.CompletableFuture;
-import java.util.Collections;
+import io.flotilla.broker.api.admin.MetadataLeaderHandler;
+import io.flotilla.broker.controller.AclChanges;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.broker.controller.AclChanges;
-import io.flotilla.broker.security.acl.Acl;
-import io.flotilla.broker.request.Access;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.CreateAclsRequest;
+import io.flotilla.wire.message.CreateAclsResponse;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /** CreateAcls (30), versions 1 to 3. */
 @NullMarked
@@ -25,7 +25,9 @@ public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsReq
 
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
     public CreateAclsHandler(MetadataLeader leader, boolean enabled) {
-        super(ApiKey.CREATE_ACLS, leader, (controller, request) -> controller.acls().create(request));
+        super(ApiKey.CREATE_ACLS, leader, (controller, request) -> controller
+                .acls()
+                .create(request));
         this.enabled = enabled;
     }
 
@@ -43,7 +45,8 @@ public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsReq
     @Override
     public List<Change> changes(CreateAclsRequest request, CreateAclsResponse response) {
         return IntStream.range(0, request.creations().size())
-                .mapToObj(i -> change(request.creations().get(i), response.results().get(i).errorCode()))
+                .mapToObj(i -> change(
+                        request.creations().get(i), response.results().get(i).errorCode()))
                 .toList();
     }
 
@@ -57,7 +60,10 @@ public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsReq
     }
 
     @Override
-    public CreateAclsResponse error(RequestContext context, CreateAclsRequest request, ErrorCode error, String message) {
-        return new CreateAclsResponse(0, Collections.nCopies(request.creations().size(), new CreateAclsResponse.Result(error.code(), message)));
+    public CreateAclsResponse error(
+            RequestContext context, CreateAclsRequest request, ErrorCode error, String message) {
+        return new CreateAclsResponse(
+                0,
+                Collections.nCopies(request.creations().size(), new CreateAclsResponse.Result(error.code(), message)));
     }
 }

@@ -1,21 +1,21 @@
 package io.flotilla.broker.api.security;
 
-import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.security.acl.Operation;
-import org.jspecify.annotations.NullMarked;
-import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.api.admin.MetadataLeader;
-import java.util.List;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.DeleteAclsResponse;
-import io.flotilla.wire.message.DeleteAclsRequest;
-import java.util.concurrent.CompletableFuture;
-import java.util.Collections;
-import io.flotilla.broker.security.audit.Change;
-import java.util.ArrayList;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DeleteAclsRequest;
+import io.flotilla.wire.message.DeleteAclsResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
 /** DeleteAcls (31), versions 1 to 3. */
 @NullMarked
@@ -24,7 +24,9 @@ public final class DeleteAclsHandler extends MetadataLeaderHandler<DeleteAclsReq
 
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
     public DeleteAclsHandler(MetadataLeader leader, boolean enabled) {
-        super(ApiKey.DELETE_ACLS, leader, (controller, request) -> controller.acls().delete(request));
+        super(ApiKey.DELETE_ACLS, leader, (controller, request) -> controller
+                .acls()
+                .delete(request));
         this.enabled = enabled;
     }
 
@@ -48,17 +50,28 @@ public final class DeleteAclsHandler extends MetadataLeaderHandler<DeleteAclsReq
                 changes.add(Change.ofCluster(request.filters().get(i).toString(), result.errorCode()));
             }
             for (DeleteAclsResponse.MatchingAcl match : result.matchingAcls()) {
-                Acl acl = Acl.of(match.resourceType(), match.resourceName(), match.patternType(), match.principal(), match.host(),
-                        match.operation(), match.permissionType());
-                changes.add(new Change(acl.pattern().type().name(), acl.pattern().name(), acl.describe(), match.errorCode()));
+                Acl acl = Acl.of(
+                        match.resourceType(),
+                        match.resourceName(),
+                        match.patternType(),
+                        match.principal(),
+                        match.host(),
+                        match.operation(),
+                        match.permissionType());
+                changes.add(new Change(
+                        acl.pattern().type().name(), acl.pattern().name(), acl.describe(), match.errorCode()));
             }
         }
         return changes;
     }
 
     @Override
-    public DeleteAclsResponse error(RequestContext context, DeleteAclsRequest request, ErrorCode error, String message) {
-        return new DeleteAclsResponse(0,
-                Collections.nCopies(request.filters().size(), new DeleteAclsResponse.FilterResult(error.code(), message, List.of())));
+    public DeleteAclsResponse error(
+            RequestContext context, DeleteAclsRequest request, ErrorCode error, String message) {
+        return new DeleteAclsResponse(
+                0,
+                Collections.nCopies(
+                        request.filters().size(),
+                        new DeleteAclsResponse.FilterResult(error.code(), message, List.of())));
     }
 }

@@ -1,24 +1,24 @@
 package io.flotilla.broker.api.security;
 
-import java.util.TreeMap;
-import io.flotilla.broker.security.acl.ResourcePattern;
-import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.metadata.MetadataCache;
-import java.util.Map;
-import java.util.List;
-import io.flotilla.broker.request.Handler;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.DescribeAclsResponse;
-import io.flotilla.wire.message.DescribeAclsRequest;
-import java.util.concurrent.CompletableFuture;
 import io.flotilla.broker.config.AuthorizerProperties;
-import java.util.ArrayList;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.security.acl.AclFilter;
-import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.AclFilter;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourcePattern;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeAclsRequest;
+import io.flotilla.wire.message.DescribeAclsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** DescribeAcls (29), versions 1 to 3. Without an authorizer it answers SECURITY_DISABLED, which MirrorMaker relies on. */
 public final class DescribeAclsHandler implements Handler<DescribeAclsRequest, DescribeAclsResponse> {
@@ -33,8 +33,10 @@ public final class DescribeAclsHandler implements Handler<DescribeAclsRequest, D
 
     static void requireAuthorizer(boolean enabled) {
         if (!enabled) {
-            throw new ApiException(ErrorCode.SECURITY_DISABLED,
-                    "No authorizer is configured. To use ACLs, set authorizer.class.name=" + AuthorizerProperties.STANDARD + " on all brokers");
+            throw new ApiException(
+                    ErrorCode.SECURITY_DISABLED,
+                    "No authorizer is configured. To use ACLs, set authorizer.class.name="
+                            + AuthorizerProperties.STANDARD + " on all brokers");
         }
     }
 
@@ -55,27 +57,45 @@ public final class DescribeAclsHandler implements Handler<DescribeAclsRequest, D
         Map<ResourcePattern, List<DescribeAclsResponse.Acl>> byPattern = new TreeMap<>();
         for (Acl acl : metadata.image().acls().all()) {
             if (filter.matches(acl)) {
-                byPattern.computeIfAbsent(acl.pattern(), pattern -> new ArrayList<>())
-                        .add(new DescribeAclsResponse.Acl(acl.principal().toString(), acl.host(), acl.operation().code(), acl.permissionType()));
+                byPattern
+                        .computeIfAbsent(acl.pattern(), pattern -> new ArrayList<>())
+                        .add(new DescribeAclsResponse.Acl(
+                                acl.principal().toString(),
+                                acl.host(),
+                                acl.operation().code(),
+                                acl.permissionType()));
             }
         }
         List<DescribeAclsResponse.Resource> resources = new ArrayList<>();
-        byPattern.forEach((pattern, acls) ->
-                resources.add(new DescribeAclsResponse.Resource(pattern.type().code(), pattern.name(), pattern.patternType(), acls)));
-        return CompletableFuture.completedFuture(DescribeAclsResponse.builder().errorMessage(null).resources(resources).build());
+        byPattern.forEach((pattern, acls) -> resources.add(
+                new DescribeAclsResponse.Resource(pattern.type().code(), pattern.name(), pattern.patternType(), acls)));
+        return CompletableFuture.completedFuture(DescribeAclsResponse.builder()
+                .errorMessage(null)
+                .resources(resources)
+                .build());
     }
 
     private static AclFilter filter(DescribeAclsRequest request) {
         try {
-            return new AclFilter(request.resourceTypeFilter(), request.resourceNameFilter(), request.patternTypeFilter(),
-                    request.principalFilter(), request.hostFilter(), request.operation(), request.permissionType());
+            return new AclFilter(
+                    request.resourceTypeFilter(),
+                    request.resourceNameFilter(),
+                    request.patternTypeFilter(),
+                    request.principalFilter(),
+                    request.hostFilter(),
+                    request.operation(),
+                    request.permissionType());
         } catch (IllegalArgumentException e) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, e.getMessage());
         }
     }
 
     @Override
-    public DescribeAclsResponse error(RequestContext context, DescribeAclsRequest request, ErrorCode error, String message) {
-        return DescribeAclsResponse.builder().errorCode(error.code()).errorMessage(message).build();
+    public DescribeAclsResponse error(
+            RequestContext context, DescribeAclsRequest request, ErrorCode error, String message) {
+        return DescribeAclsResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
     }
 }

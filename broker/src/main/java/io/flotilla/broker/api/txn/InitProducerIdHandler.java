@@ -1,12 +1,12 @@
 package io.flotilla.broker.api.txn;
 
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.controller.client.ProducerIds;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
@@ -56,12 +56,17 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
     @Override
     public Access<InitProducerIdRequest, InitProducerIdResponse> access() {
         return Access.require((permissions, request) -> {
-   if (request.transactionalId() != null) {
-   return permissions.check(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId()) ? ErrorCode.NONE : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-   }
-   // KIP-679: whoever may write to some topic may do so idempotently.
-   return permissions.hasOnAny(Operation.WRITE, ResourceType.TOPIC) || permissions.checkCluster(Operation.IDEMPOTENT_WRITE) ? ErrorCode.NONE : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-   });
+            if (request.transactionalId() != null) {
+                return permissions.check(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())
+                        ? ErrorCode.NONE
+                        : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            }
+            // KIP-679: whoever may write to some topic may do so idempotently.
+            return permissions.hasOnAny(Operation.WRITE, ResourceType.TOPIC)
+                            || permissions.checkCluster(Operation.IDEMPOTENT_WRITE)
+                    ? ErrorCode.NONE
+                    : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+        });
     }
 
     @Override

@@ -67,7 +67,8 @@ public record Acl(ResourcePattern pattern, Principal principal, String host, Ope
 
     /** Describes the rule without its resource, as in {@code ALLOW User:alice READ from * on LITERAL}. */
     public String describe() {
-        return (allows ? "ALLOW " : "DENY ") + principal + " " + operation + " from " + host + (pattern.prefixed() ? " on PREFIXED" : " on LITERAL");
+        return (allows ? "ALLOW " : "DENY ") + principal + " " + operation + " from " + host
+                + (pattern.prefixed() ? " on PREFIXED" : " on LITERAL");
     }
 
     @Override

@@ -8,8 +8,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The constructor throws {@link IllegalArgumentException}, with a message for the client, for a number that Kafka does not define.
  */
-public record AclFilter(byte resourceType, @Nullable String name, byte patternType, @Nullable String principal, @Nullable String host,
-        byte operation, byte permissionType) {
+public record AclFilter(
+        byte resourceType,
+        @Nullable String name,
+        byte patternType,
+        @Nullable String principal,
+        @Nullable String host,
+        byte operation,
+        byte permissionType) {
     private static final byte ANY = 1;
     private static final byte MATCH = 2;
 
@@ -22,7 +28,8 @@ public record AclFilter(byte resourceType, @Nullable String name, byte patternTy
 
     private static void require(String field, byte value, byte max) {
         if (value < ANY || value > max) {
-            throw new IllegalArgumentException("Invalid " + field + " " + value + ": a filter needs one from 1 (ANY) to " + max);
+            throw new IllegalArgumentException(
+                    "Invalid " + field + " " + value + ": a filter needs one from 1 (ANY) to " + max);
         }
     }
 
@@ -42,6 +49,7 @@ public record AclFilter(byte resourceType, @Nullable String name, byte patternTy
         if (patternType == MATCH) {
             return name == null || pattern.covers(name);
         }
-        return (patternType == ANY || patternType == pattern.patternType()) && (name == null || name.equals(pattern.name()));
+        return (patternType == ANY || patternType == pattern.patternType())
+                && (name == null || name.equals(pattern.name()));
     }
 }

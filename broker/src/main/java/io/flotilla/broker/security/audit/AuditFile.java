@@ -1,22 +1,22 @@
 package io.flotilla.broker.security.audit;
 
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileSystem;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Queue;
 import java.nio.file.Path;
 import java.util.Objects;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.FileHandle;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import io.flotilla.broker.env.Clock;
-import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends events to a file as JSON lines, on the executor for blocking work. Memory and disk use are bounded: the file rotates, and
@@ -49,6 +49,7 @@ public final class AuditFile implements AuditLog {
     private final AtomicLong unreported = new AtomicLong();
     /** Calls of {@link #wakeWriter} that the writer has not served; it runs, on one thread, while this is positive. */
     private final AtomicInteger wakeUps = new AtomicInteger();
+
     private final AtomicLong windowStartNanos;
     private final AtomicInteger refusalsInWindow = new AtomicInteger();
 
@@ -58,7 +59,14 @@ public final class AuditFile implements AuditLog {
      * @param maxFileBytes the size at which the file rotates
      * @param countDropped runs for each event that is not written
      */
-    public AuditFile(Path file, long maxFileBytes, int brokerId, FileSystem files, Executor blocking, Clock clock, Runnable countDropped) {
+    public AuditFile(
+            Path file,
+            long maxFileBytes,
+            int brokerId,
+            FileSystem files,
+            Executor blocking,
+            Clock clock,
+            Runnable countDropped) {
         this.file = file.toAbsolutePath();
         this.maxFileBytes = maxFileBytes;
         this.brokerId = brokerId;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.security.audit;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Instant;
 import io.flotilla.wire.frame.ErrorCode;
+import java.time.Instant;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** Formats one event as a line of JSON. The line is printable ASCII, so no name can forge a line or control a terminal. */
 final class AuditLine {
@@ -12,26 +12,40 @@ final class AuditLine {
     private final StringBuilder json = new StringBuilder("{");
 
     private AuditLine(long timeMs, int brokerId, String event) {
-        json.append("\"time\":\"").append(Instant.ofEpochMilli(timeMs)).append("\",\"broker\":").append(brokerId);
+        json.append("\"time\":\"")
+                .append(Instant.ofEpochMilli(timeMs))
+                .append("\",\"broker\":")
+                .append(brokerId);
         text("event", event);
     }
 
     static String of(long timeMs, int brokerId, AuditEvent event) {
         if (event instanceof AuditEvent.LoginFailed login) {
             return new AuditLine(timeMs, brokerId, "login_failed")
-                    .text("listener", login.listener()).text("address", login.address()).text("mechanism", login.mechanism())
-                    .text("user", login.user()).text("reason", login.reason()).end();
+                    .text("listener", login.listener())
+                    .text("address", login.address())
+                    .text("mechanism", login.mechanism())
+                    .text("user", login.user())
+                    .text("reason", login.reason())
+                    .end();
         }
         if (event instanceof AuditEvent.Denied denied) {
             return new AuditLine(timeMs, brokerId, "denied")
-                    .caller(denied.caller()).text("operation", denied.operation().name())
-                    .text("resourceType", denied.resourceType().name()).text("resource", denied.resource()).end();
+                    .caller(denied.caller())
+                    .text("operation", denied.operation().name())
+                    .text("resourceType", denied.resourceType().name())
+                    .text("resource", denied.resource())
+                    .end();
         }
         AuditEvent.Changed changed = (AuditEvent.Changed) event;
         Change change = changed.change();
         return new AuditLine(timeMs, brokerId, "change")
-                .caller(changed.caller()).text("resourceType", change.resourceType()).text("resource", change.resource())
-                .text("detail", change.detail()).text("error", ErrorCode.of(change.errorCode()).name()).end();
+                .caller(changed.caller())
+                .text("resourceType", change.resourceType())
+                .text("resource", change.resource())
+                .text("detail", change.detail())
+                .text("error", ErrorCode.of(change.errorCode()).name())
+                .end();
     }
 
     static String dropped(long timeMs, int brokerId, long count) {
@@ -41,8 +55,10 @@ final class AuditLine {
     }
 
     private AuditLine caller(AuditEvent.Caller caller) {
-        return text("principal", caller.principal().toString()).text("address", caller.address())
-                .text("clientId", caller.clientId()).text("api", caller.api());
+        return text("principal", caller.principal().toString())
+                .text("address", caller.address())
+                .text("clientId", caller.clientId())
+                .text("api", caller.api());
     }
 
     private AuditLine text(String key, @Nullable String value) {

@@ -3,11 +3,11 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
@@ -193,7 +193,8 @@ class FetchTest extends FetchFixture {
         TestLoop connection = new TestLoop();
         Fetch fetch = new Fetch(
                 connection,
-                TestClient.partitions(cluster, leader), Permissions.ALL,
+                TestClient.partitions(cluster, leader),
+                Permissions.ALL,
                 List.of(good, broken),
                 NodeSet.EMPTY,
                 new Fetch.Limits(1, MAX_BYTES, 500, false),
