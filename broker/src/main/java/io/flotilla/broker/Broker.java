@@ -81,8 +81,11 @@ public final class Broker {
         all.add(new InSyncComponent(parts));
         all.add(new ControllerComponent(parts));
         all.add(new DescribeComponent(parts));
-        all.add(new RecordsComponent(parts));
-        all.add(new GroupComponent(parts));
+        GroupComponent groups = new GroupComponent(parts);
+        TransactionComponent transactions = new TransactionComponent(parts, groups);
+        all.add(new RecordsComponent(parts, transactions.appends()));
+        all.add(groups);
+        all.add(transactions);
         all.add(new BalanceComponent(parts));
         all.add(new MaintenanceComponent(parts));
         if (http) {

@@ -62,6 +62,7 @@ final class BrokerParts {
     private final BrokerConfig config;
     private final Environment environment;
     private final Metrics metrics;
+    private final Rules rules;
     private final Health health = new Health();
     private final long incarnation;
     private final LogDirectories directories;
@@ -107,6 +108,7 @@ final class BrokerParts {
         this.config = config;
         this.environment = environment;
         this.metrics = metrics;
+        this.rules = rules;
         this.directories = directories;
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();
@@ -285,6 +287,10 @@ final class BrokerParts {
 
     Component authorization() {
         return authorization;
+    }
+
+    Rules rules() {
+        return rules;
     }
 
     Health health() {

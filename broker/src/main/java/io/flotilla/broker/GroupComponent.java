@@ -3,7 +3,6 @@ package io.flotilla.broker;
 import io.flotilla.broker.api.group.ConsumerGroupHeartbeatHandler;
 import io.flotilla.broker.api.group.DeleteGroupsHandler;
 import io.flotilla.broker.api.group.DescribeGroupsHandler;
-import io.flotilla.broker.api.group.FindCoordinatorHandler;
 import io.flotilla.broker.api.group.HeartbeatHandler;
 import io.flotilla.broker.api.group.JoinGroupHandler;
 import io.flotilla.broker.api.group.LeaveGroupHandler;
@@ -53,6 +52,10 @@ final class GroupComponent implements Component {
         internalTopics.ensure(GroupCoordinators.TOPIC);
     }
 
+    GroupCoordinators coordinators() {
+        return groups;
+    }
+
     @Override
     public List<InternalTopic> internalTopics() {
         return List.of(GroupCoordinators.topic(parts.config()));
@@ -69,7 +72,6 @@ final class GroupComponent implements Component {
     public List<Handler<?, ?>> handlers() {
         MetadataCache metadata = parts.metadata();
         return List.of(
-                new FindCoordinatorHandler(groups),
                 new JoinGroupHandler(groups),
                 new SyncGroupHandler(groups),
                 new HeartbeatHandler(groups),
@@ -84,7 +86,7 @@ final class GroupComponent implements Component {
     }
 
     /** Asks the metadata leader only if this broker has heard of topics that its metadata does not know. */
-    private CompletableFuture<Void> caughtUp() {
+    CompletableFuture<Void> caughtUp() {
         return parts.leaders().areAheadOf(parts.metadata().image())
                 ? parts.assignments().refreshed()
                 : CAUGHT_UP;

@@ -10,13 +10,12 @@ import io.flotilla.broker.api.data.OffsetForLeaderEpochHandler;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.ProduceHandler;
 import io.flotilla.broker.api.data.ProduceRounds;
-import io.flotilla.broker.api.txn.InitProducerIdHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.controller.client.ProducerIds;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.txn.partition.VerifiedAppends;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,9 +23,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RecordsComponent implements Component {
     private final BrokerParts parts;
+    private final VerifiedAppends transactions;
 
-    RecordsComponent(BrokerParts parts) {
+    RecordsComponent(BrokerParts parts, VerifiedAppends transactions) {
         this.parts = parts;
+        this.transactions = transactions;
     }
 
     @Override
@@ -41,16 +42,14 @@ final class RecordsComponent implements Component {
         NearestReplica nearest = new NearestReplica(
                 config.nodeId(),
                 config.get(BrokerProperties.REPLICA_SELECTOR).equals(BrokerProperties.RACK_AWARE_SELECTOR));
-        ProducerIds producerIds = new ProducerIds(parts.metadataLoop(), config.nodeId(), parts.controller());
         return List.of(
                 new ProduceRounds(
-                        new ProduceHandler(partitions, clock),
+                        new ProduceHandler(partitions, transactions, clock),
                         parts.environment().scheduler()::processors),
                 new FetchHandler(partitions, sessions, nearest, config.get(BrokerProperties.FETCH_MAX_BYTES), clock),
                 new ListOffsetsHandler(partitions),
                 new OffsetForLeaderEpochHandler(partitions),
                 new DeleteRecordsHandler(partitions, clock),
-                new DescribeProducersHandler(partitions),
-                new InitProducerIdHandler(producerIds));
+                new DescribeProducersHandler(partitions));
     }
 }

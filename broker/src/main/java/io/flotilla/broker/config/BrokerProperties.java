@@ -342,6 +342,16 @@ public final class BrokerProperties {
                             GroupProperties.INITIAL_REBALANCE_DELAY_MS,
                             LogProperties.PRODUCER_ID_EXPIRATION_MS)),
             new Section(
+                    "Transactions",
+                    List.of(
+                            TransactionProperties.MAX_TIMEOUT_MS,
+                            TransactionProperties.TIMEOUT_CHECK_INTERVAL_MS,
+                            TransactionProperties.ID_EXPIRATION_MS,
+                            TransactionProperties.EXPIRATION_CHECK_INTERVAL_MS,
+                            TransactionProperties.PARTITIONS,
+                            TransactionProperties.REPLICATION_FACTOR,
+                            TransactionProperties.SEGMENT_BYTES)),
+            new Section(
                     "Balance",
                     List.of(
                             BalanceProperties.AUTO_LEADER_REBALANCE,

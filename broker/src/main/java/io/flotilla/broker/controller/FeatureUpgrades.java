@@ -83,10 +83,11 @@ final class FeatureUpgrades {
                     raised.put(feature, (int) update.maxVersionLevel());
                 }
             }
-            if (raised.containsKey(Feature.TRANSACTIONS) && levels.with(raised).formatVersion() < 2) {
+            // Format version 1 has no record for levels, so writing one would silently end the way back.
+            if (!raised.isEmpty() && levels.with(raised).formatVersion() < 2) {
                 throw new Refusal(
                         ErrorCode.INVALID_UPDATE_VERSION,
-                        "transaction.version needs flotilla.version=2. Raise that first, or both in one request.");
+                        "Other features need flotilla.version=2 or higher; raise it first, or in the same request.");
             }
         } catch (Refusal refusal) {
             return Outcome.read(UpdateFeaturesResponse.builder()

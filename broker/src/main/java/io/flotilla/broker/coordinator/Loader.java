@@ -32,7 +32,7 @@ final class Loader {
         this.name = name;
         this.partition = partition;
         this.machine = machine;
-        this.replay = new Replay(machine::replay);
+        this.replay = new Replay(machine::replay, machine::replayPending, machine::replayMarker);
         this.done = done;
         this.end = partition.logEndOffset();
     }

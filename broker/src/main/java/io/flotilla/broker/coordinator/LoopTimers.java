@@ -11,6 +11,7 @@ final class LoopTimers implements Timers {
     private final EventLoop loop;
     private final Consumer<Supplier<? extends Outcome<?>>> runner;
     private final Map<Object, Entry> entries = new LinkedHashMap<>();
+    private boolean ended;
 
     /** @param runner runs a command whose time has come */
     LoopTimers(EventLoop loop, Consumer<Supplier<? extends Outcome<?>>> runner) {
@@ -34,7 +35,17 @@ final class LoopTimers implements Timers {
         }
     }
 
+    @Override
+    public void execute(Supplier<? extends Outcome<?>> command) {
+        loop.execute(() -> {
+            if (!ended) {
+                runner.accept(command);
+            }
+        });
+    }
+
     void cancelAll() {
+        ended = true;
         entries.values().forEach(entry -> entry.timer.cancel());
         entries.clear();
     }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.coordinator;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.wire.record.TransactionMarker;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -50,11 +51,33 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
      * {@link BatchTooLargeException} when the records do not fit a batch, and with whatever the command threw.
      */
     public <R> CompletableFuture<R> submit(Function<? super S, Outcome<R>> command) {
+        return call(current -> current.submit(command));
+    }
+
+    /**
+     * Like {@link #submit(Function)}, with the records as part of a producer's transaction. Fails with {@link CoordinatorException},
+     * before the command runs, if the partition refuses the producer.
+     */
+    public <R> CompletableFuture<R> submit(TransactionalWrite write, Function<? super S, Outcome<R>> command) {
+        return call(current -> current.submit(write, command));
+    }
+
+    /** Appends a marker and completes once it is committed. Fails as a transactional write does. */
+    public CompletableFuture<Void> submit(TransactionMarker marker, int transactionVersion) {
+        return call(current -> current.submit(marker, transactionVersion));
+    }
+
+    /** Returns the guard for a {@link TransactionalWrite}. */
+    public CompletableFuture<VerificationGuard> guard(long producerId, short epoch, boolean v2) {
+        return call(current -> current.guard(producerId, epoch, v2));
+    }
+
+    /** Runs a command that has no caller, if the machine is active here. */
+    public void execute(Function<? super S, ? extends Outcome<?>> command) {
         Tenure<S> current = tenure;
-        if (current == null) {
-            return CompletableFuture.failedFuture(new NotLeaderException("not the leader of " + name));
+        if (current != null) {
+            current.execute(command);
         }
-        return current.submit(command);
     }
 
     /**
@@ -63,11 +86,15 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
      * {@link NotLeaderException} when that cannot be confirmed.
      */
     public <R> CompletableFuture<R> read(Function<? super S, Outcome<R>> command) {
+        return call(current -> current.read(command));
+    }
+
+    private <R> CompletableFuture<R> call(Function<Tenure<S>, CompletableFuture<R>> call) {
         Tenure<S> current = tenure;
         if (current == null) {
             return CompletableFuture.failedFuture(new NotLeaderException("not the leader of " + name));
         }
-        return current.read(command);
+        return call.apply(current);
     }
 
     @Override

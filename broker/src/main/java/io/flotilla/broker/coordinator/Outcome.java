@@ -1,5 +1,6 @@
 package io.flotilla.broker.coordinator;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -11,12 +12,18 @@ import java.util.List;
  * @param response to the caller; unused when {@code held} is given
  * @param held the caller is not answered now but by a later {@link Delivery} to this; null otherwise
  * @param deliveries responses to callers that earlier commands, or this one, left waiting
+ * @param followUps in the order in which they run
  */
 public record Outcome<R>(
-        List<MachineRecord> records, boolean atomic, R response, Held<R> held, List<Delivery<?>> deliveries) {
+        List<MachineRecord> records,
+        boolean atomic,
+        R response,
+        Held<R> held,
+        List<Delivery<?>> deliveries,
+        List<FollowUp> followUps) {
     /** Records that are one unit. */
     public Outcome(List<MachineRecord> records, R response, Held<R> held, List<Delivery<?>> deliveries) {
-        this(records, true, response, held, deliveries);
+        this(records, true, response, held, deliveries, List.of());
     }
 
     /** Records that are one unit, and a response to the caller. */
@@ -26,7 +33,14 @@ public record Outcome<R>(
 
     /** As many records as there may be, each of which makes sense without the others, and a response to the caller. */
     public static <R> Outcome<R> ofMany(List<MachineRecord> records, R response) {
-        return new Outcome<>(records, false, response, null, List.of());
+        return new Outcome<>(records, false, response, null, List.of(), List.of());
+    }
+
+    /** Returns this outcome with more follow-ups. */
+    public Outcome<R> then(List<? extends FollowUp> more) {
+        List<FollowUp> all = new ArrayList<>(followUps);
+        all.addAll(more);
+        return new Outcome<>(records, atomic, response, held, deliveries, all);
     }
 
     /** A response that changes nothing. */

@@ -1,6 +1,7 @@
 package io.flotilla.broker.coordinator;
 
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.TransactionMarker;
 
 /**
  * State that is rebuilt by replaying a partition's records. Lives on the partition's loop and needs no locks. A machine is
@@ -10,6 +11,20 @@ import io.flotilla.wire.record.Record;
 public interface StateMachine {
     /** Applies one record: at loading, and right after a command produced it. Must not fail on any record it can meet. */
     void replay(Record record);
+
+    /** Applies a record of a producer's open transaction; a later {@link #replayMarker} decides whether it counts. */
+    default void replayPending(long producerId, Record record) {}
+
+    /** Ends a producer's transaction. There may be no pending records: markers repeat, and compaction resolves transactions. */
+    default void replayMarker(TransactionMarker marker) {}
+
+    /**
+     * Whether responses without records wait until a quorum confirms the leadership. Return true if a stale answer, a refusal included,
+     * would harm the caller.
+     */
+    default boolean confirmsResponses() {
+        return false;
+    }
 
     /**
      * Checks, before {@link #loaded}, that the replayed records were enough to build the state.
@@ -21,4 +36,7 @@ public interface StateMachine {
 
     /** Everything that was in the log when this leadership began is replayed; commands follow. Time for the first timers. */
     default void loaded() {}
+
+    /** The machine has ended, loaded or not, and must stop the work that it started outside the runtime. */
+    default void unloaded() {}
 }

@@ -1,7 +1,9 @@
 package io.flotilla.broker.coordinator;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
@@ -20,7 +22,8 @@ import org.slf4j.event.Level;
  * One machine during one leadership, from loading to its end. All on the partition's loop except {@link #submit}.
  *
  * <p>Commands that run in the same turn of the loop share a batch (their records stay together, so each is still atomic),
- * which is appended at the end of the turn. Answers wait in the round of the last record applied before them.
+ * which is appended at the end of the turn. Answers wait in the round of the last record applied before them. A transactional write
+ * and a marker each get a batch of their own, which is appended at once.
  */
 final class Tenure<S extends StateMachine> {
     private static final Logger LOG = LoggerFactory.getLogger(Tenure.class);
@@ -79,8 +82,67 @@ final class Tenure<S extends StateMachine> {
 
     <R> CompletableFuture<R> submit(Function<? super S, Outcome<R>> command) {
         CompletableFuture<R> caller = new CompletableFuture<>();
-        onLoop(() -> run(command, caller));
+        onLoop(() -> run(command, null, caller));
         return caller;
+    }
+
+    void execute(Function<? super S, ? extends Outcome<?>> command) {
+        onLoop(() -> {
+            if (refusal == null) {
+                runTimer(() -> command.apply(machine));
+            }
+        });
+    }
+
+    /** Takes a turn of its own, as markers do: inside a callback of the Raft group, the log does not show the latest proposals yet. */
+    <R> CompletableFuture<R> submit(TransactionalWrite write, Function<? super S, Outcome<R>> command) {
+        CompletableFuture<R> caller = new CompletableFuture<>();
+        partition.loop().execute(() -> {
+            if (admits(log -> log.checkBatch(write.producerId(), write.producerEpoch(), write.guard()), caller)) {
+                run(command, write, caller);
+            }
+        });
+        return caller;
+    }
+
+    CompletableFuture<Void> submit(TransactionMarker marker, int transactionVersion) {
+        CompletableFuture<Void> caller = new CompletableFuture<>();
+        partition.loop().execute(() -> {
+            if (admits(log -> log.checkMarker(marker, transactionVersion), caller)) {
+                open = new Round(clock.millis(), null, marker);
+                open.add(new Round.Answer<>(caller, null));
+                machine.replayMarker(marker);
+                flush();
+            }
+        });
+        return caller;
+    }
+
+    CompletableFuture<VerificationGuard> guard(long producerId, short epoch, boolean v2) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (refusal != null) {
+                        throw refusal;
+                    }
+                    return partition.transactions().guard(producerId, epoch, v2);
+                },
+                this::onLoop);
+    }
+
+    /** Asks the log before the machine applies anything, so that a fenced producer never causes a reload. Closes the open round. */
+    private boolean admits(Function<PartitionTransactions, ErrorCode> check, CompletableFuture<?> caller) {
+        if (open != null) {
+            flush();
+        }
+        if (refusal != null) {
+            caller.completeExceptionally(refusal);
+            return false;
+        }
+        ErrorCode error = check.apply(partition.transactions());
+        if (error != ErrorCode.NONE) {
+            caller.completeExceptionally(new CoordinatorException(error, error.message()));
+        }
+        return error == ErrorCode.NONE;
     }
 
     <R> CompletableFuture<R> read(Function<? super S, Outcome<R>> command) {
@@ -105,6 +167,7 @@ final class Tenure<S extends StateMachine> {
         refusal = why;
         loader.cancel();
         timers.cancelAll();
+        machine.unloaded();
         if (open != null) {
             inFlight.add(open);
             open = null;
@@ -131,7 +194,17 @@ final class Tenure<S extends StateMachine> {
         }
     }
 
-    private <R> void run(Function<? super S, Outcome<R>> command, CompletableFuture<R> caller) {
+    /** @param write null outside a transaction */
+    private <R> void run(
+            Function<? super S, Outcome<R>> command, TransactionalWrite write, CompletableFuture<R> caller) {
+        run(command, write, machine.confirmsResponses(), caller);
+    }
+
+    private <R> void run(
+            Function<? super S, Outcome<R>> command,
+            TransactionalWrite write,
+            boolean confirms,
+            CompletableFuture<R> caller) {
         if (refusal != null) {
             caller.completeExceptionally(refusal);
             return;
@@ -152,19 +225,53 @@ final class Tenure<S extends StateMachine> {
                 caller.completeExceptionally(refusal);
                 return;
             }
-            apply(unit);
+            apply(unit, write);
         }
-        if (outcome.held() == null) {
-            answer(new Round.Answer<>(caller, outcome.response()));
-        } else {
+        if (outcome.held() != null) {
             hold(outcome.held(), caller);
+        } else if (confirms && units.isEmpty()) {
+            answerOnceConfirmed(new Round.Answer<>(caller, outcome.response()));
+        } else {
+            answer(new Round.Answer<>(caller, outcome.response()));
         }
         outcome.deliveries().forEach(this::deliver);
+        if (write != null && open != null && !units.isEmpty()) {
+            flush();
+        }
+        outcome.followUps().forEach(this::follow);
+    }
+
+    private void follow(FollowUp followUp) {
+        if (followUp instanceof FollowUp.Resume<?> resume) {
+            resume(resume);
+        } else if (followUp instanceof FollowUp.AfterCommit after && refusal == null) {
+            CompletableFuture<Void> committed = new CompletableFuture<>();
+            committed.thenRun(after.action());
+            answer(new Round.Answer<>(committed, null));
+        }
+    }
+
+    private <R> void resume(FollowUp.Resume<R> resume) {
+        if (held.remove(resume.caller())) {
+            run(machine -> resume.command().get(), null, resume.caller().future);
+        }
+    }
+
+    private void answerOnceConfirmed(Round.Answer<?> answer) {
+        partition.confirm().thenAccept(confirmed -> {
+            if (refusal != null) {
+                answer.fail(refusal);
+            } else if (confirmed) {
+                answer(answer);
+            } else {
+                answer.fail(new NotLeaderException("perhaps no longer the leader of " + name));
+            }
+        });
     }
 
     private void runTimer(Supplier<? extends Outcome<?>> command) {
         CompletableFuture<Object> nobody = new CompletableFuture<>();
-        run(machine -> ignoringResponse(command.get()), nobody);
+        run(machine -> ignoringResponse(command.get()), null, false, nobody);
         nobody.exceptionally(failure -> {
             if (!(failure instanceof NotLeaderException)) {
                 LOG.error("{}: a timer failed", name, failure);
@@ -174,7 +281,8 @@ final class Tenure<S extends StateMachine> {
     }
 
     private static Outcome<Object> ignoringResponse(Outcome<?> outcome) {
-        return new Outcome<>(outcome.records(), outcome.atomic(), null, null, outcome.deliveries());
+        return new Outcome<>(
+                outcome.records(), outcome.atomic(), null, null, outcome.deliveries(), outcome.followUps());
     }
 
     /** What has to be together in a batch. */
@@ -210,9 +318,9 @@ final class Tenure<S extends StateMachine> {
         }
     }
 
-    private void apply(List<MachineRecord> records) {
+    private void apply(List<MachineRecord> records, TransactionalWrite write) {
         if (open == null) {
-            open = new Round(clock.millis());
+            open = new Round(clock.millis(), write, null);
             Round round = open;
             partition.loop().execute(() -> {
                 if (open == round) {
@@ -223,12 +331,17 @@ final class Tenure<S extends StateMachine> {
         for (MachineRecord record : records) {
             long offset = partition.logEndOffset() + open.recordCount();
             open.add(record);
-            machine.replay(new Record(
+            Record applied = new Record(
                     offset,
                     open.timestamp(),
                     Unpooled.wrappedBuffer(record.key()),
                     record.value() == null ? null : Unpooled.wrappedBuffer(record.value()),
-                    List.of()));
+                    List.of());
+            if (write == null) {
+                machine.replay(applied);
+            } else {
+                machine.replayPending(write.producerId(), applied);
+            }
         }
     }
 

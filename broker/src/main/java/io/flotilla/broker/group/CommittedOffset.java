@@ -16,6 +16,10 @@ public record CommittedOffset(
     /** Stands for "no time of its own". */
     public static final long NO_EXPIRY = -1;
 
+    /** Replaces an offset that a transaction may still change, for a reader that requires stable offsets. */
+    public static final CommittedOffset UNSTABLE =
+            new CommittedOffset(-1, -1, "", Long.MIN_VALUE, NO_EXPIRY, TopicPartition.NO_TOPIC_ID);
+
     /** Whether this belongs to the topic with that id, as far as both are known. */
     public boolean isFor(UUID id) {
         return topicId.equals(id)

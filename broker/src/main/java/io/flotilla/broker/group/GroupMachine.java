@@ -2,15 +2,18 @@ package io.flotilla.broker.group;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.coordinator.StateMachine;
 import io.flotilla.broker.coordinator.Timers;
+import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.OffsetCommitKey;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,10 +31,11 @@ import org.slf4j.LoggerFactory;
  * that record is a picture for the next leader, who goes on from it without a rebalance. The rebalance under way when a
  * leader falls is lost with it, and the members start it again.
  */
-public final class GroupMachine implements StateMachine {
+public final class GroupMachine implements CoordinatorMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
 
     private final Map<String, Group> groups = new LinkedHashMap<>();
+    private final PendingOffsets pending = new PendingOffsets();
     private final GroupSettings settings;
     private final LogThrottle logThrottle;
     private final Timers timers;
@@ -51,7 +55,7 @@ public final class GroupMachine implements StateMachine {
         this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes);
         this.joins = new Joins(groups, settings, clock, random, rebalances);
         this.membership = new Membership(groups, rebalances);
-        this.offsets = new Offsets(groups, settings, clock, rebalances);
+        this.offsets = new Offsets(groups, settings, clock, rebalances, pending);
         this.retention = new Retention(groups, offsets, settings, timers, maxBatchBytes);
     }
 
@@ -77,17 +81,28 @@ public final class GroupMachine implements StateMachine {
 
     /** One error code for each offset, in order. */
     public Outcome<List<ErrorCode>> commit(CommitCommand command) {
-        return offsets.commit(command);
+        return offsets.commit(command, false);
     }
 
-    /** The committed offset of each partition in order, null where there is none. */
-    public Outcome<List<CommittedOffset>> fetch(String groupId, List<TopicPartition> partitions) {
-        return Outcome.read(offsets.fetch(groupId, partitions));
+    /** Like {@link #commit}, to be submitted as a transactional write: the offsets stay pending until its marker. */
+    public Outcome<List<ErrorCode>> commitInTransaction(CommitCommand command) {
+        return offsets.commit(command, true);
+    }
+
+    /**
+     * The committed offset of each partition in order, null where there is none.
+     *
+     * @param requireStable whether {@link CommittedOffset#UNSTABLE} replaces offsets that a transaction may still change
+     */
+    public Outcome<List<CommittedOffset>> fetch(
+            String groupId, List<TopicPartition> partitions, boolean requireStable) {
+        return Outcome.read(offsets.fetch(groupId, partitions, requireStable));
     }
 
     /** All committed offsets by topic and partition. */
-    public Outcome<SortedMap<String, SortedMap<Integer, CommittedOffset>>> fetchAll(String groupId) {
-        return Outcome.read(offsets.fetchAll(groupId));
+    public Outcome<SortedMap<String, SortedMap<Integer, CommittedOffset>>> fetchAll(
+            String groupId, boolean requireStable) {
+        return Outcome.read(offsets.fetchAll(groupId, requireStable));
     }
 
     /** Deletes offsets of partitions that no member reads. */
@@ -134,8 +149,28 @@ public final class GroupMachine implements StateMachine {
         return Outcome.read(null);
     }
 
+    /** A machine that misses a deletion while it loads keeps the offsets until their retention ends. */
+    @Override
+    public Outcome<?> metadataChanged(MetadataImage image, Map<String, UUID> deletedTopics) {
+        return deletedTopics.isEmpty() ? Outcome.read(null) : forgetTopics(deletedTopics);
+    }
+
+    @Override
+    public void replayMarker(TransactionMarker marker) {
+        pending.end(marker.producerId(), marker.commit(), this::putOffset);
+    }
+
+    @Override
+    public void replayPending(long producerId, Record record) {
+        replay(record, producerId);
+    }
+
     @Override
     public void replay(Record record) {
+        replay(record, RecordBatch.NO_PRODUCER_ID);
+    }
+
+    private void replay(Record record, long producerId) {
         ByteBuf key = record.key();
         if (key == null) {
             return;
@@ -143,7 +178,7 @@ public final class GroupMachine implements StateMachine {
         try {
             switch (key.readShort()) {
                 case GroupRecords.OLD_OFFSET_TYPE, GroupRecords.OFFSET_TYPE ->
-                    replayOffset(GroupRecords.readOffsetKey(key), record.value());
+                    replayOffset(GroupRecords.readOffsetKey(key), record.value(), producerId);
                 case GroupRecords.GROUP_TYPE -> replayGroup(GroupRecords.readGroupKey(key), record.value());
                 default -> {} // a group protocol that is not here
             }
@@ -167,10 +202,19 @@ public final class GroupMachine implements StateMachine {
         retention.start();
     }
 
-    private void replayOffset(OffsetCommitKey key, ByteBuf value) {
+    private void putOffset(OffsetCommitKey key, CommittedOffset offset) {
+        groups.computeIfAbsent(key.group(), Group::new).offsets.put(key.topic(), key.partition(), offset);
+    }
+
+    private void replayOffset(OffsetCommitKey key, ByteBuf value, long producerId) {
+        if (value != null && producerId != RecordBatch.NO_PRODUCER_ID) {
+            pending.add(producerId, key, GroupRecords.readOffset(value));
+            groups.computeIfAbsent(key.group(), Group::new);
+            return;
+        }
+        pending.drop(key);
         if (value != null) {
-            CommittedOffset offset = GroupRecords.readOffset(value);
-            groups.computeIfAbsent(key.group(), Group::new).offsets.put(key.topic(), key.partition(), offset);
+            putOffset(key, GroupRecords.readOffset(value));
             return;
         }
         Group group = groups.get(key.group());

@@ -4,6 +4,7 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.OffsetCommitKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,23 +20,30 @@ final class Offsets {
     private final GroupSettings settings;
     private final Clock clock;
     private final Rebalances rebalances;
+    private final PendingOffsets pending;
 
-    Offsets(Map<String, Group> groups, GroupSettings settings, Clock clock, Rebalances rebalances) {
+    Offsets(
+            Map<String, Group> groups,
+            GroupSettings settings,
+            Clock clock,
+            Rebalances rebalances,
+            PendingOffsets pending) {
         this.groups = groups;
         this.settings = settings;
         this.clock = clock;
         this.rebalances = rebalances;
+        this.pending = pending;
     }
 
     /** One error code for each offset, in order. */
-    Outcome<List<ErrorCode>> commit(CommitCommand command) {
+    Outcome<List<ErrorCode>> commit(CommitCommand command, boolean transactional) {
         Group group = groups.get(command.groupId());
-        ErrorCode error = mayCommit(group, command);
+        ErrorCode error = transactional ? mayCommitInTransaction(group, command) : mayCommit(group, command);
         if (error != ErrorCode.NONE) {
             return Outcome.read(Collections.nCopies(command.offsets().size(), error));
         }
         Member member = group == null ? null : group.member(command.member().memberId());
-        if (member != null) {
+        if (member != null && !transactional) {
             rebalances.sessions().touch(group, member);
         }
         long now = clock.millis();
@@ -79,25 +87,49 @@ final class Offsets {
         return group.state() == GroupState.COMPLETING_REBALANCE ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
     }
 
+    /** Producers from before KIP-447 name no member and may always commit. A rebalance does not stop a transaction. */
+    private static ErrorCode mayCommitInTransaction(Group group, CommitCommand command) {
+        MemberIdentity member = command.member();
+        if (command.generation() < 0 && member.memberId().isEmpty() && member.instanceId() == null) {
+            return ErrorCode.NONE;
+        }
+        ErrorCode error = mayCommit(group, command);
+        return error == ErrorCode.REBALANCE_IN_PROGRESS ? ErrorCode.NONE : error;
+    }
+
     /** The committed offset of each partition in order, null where there is none. */
-    List<CommittedOffset> fetch(String groupId, List<TopicPartition> partitions) {
+    List<CommittedOffset> fetch(String groupId, List<TopicPartition> partitions, boolean requireStable) {
         Group group = groups.get(groupId);
         List<CommittedOffset> found = new ArrayList<>(partitions.size());
         for (TopicPartition each : partitions) {
             CommittedOffset offset = group == null ? null : group.offsets.get(each.topic(), each.partition());
+            if (requireStable && pending.contains(groupId, each.topic(), each.partition())) {
+                offset = CommittedOffset.UNSTABLE;
+            }
             found.add(offset != null && offset.isFor(each.topicId()) ? offset : null);
         }
         return found;
     }
 
     /** A copy of all offsets of the group. */
-    SortedMap<String, SortedMap<Integer, CommittedOffset>> fetchAll(String groupId) {
+    SortedMap<String, SortedMap<Integer, CommittedOffset>> fetchAll(String groupId, boolean requireStable) {
         SortedMap<String, SortedMap<Integer, CommittedOffset>> all = new TreeMap<>();
         Group group = groups.get(groupId);
         if (group != null) {
             group.offsets.topics().forEach((topic, partitions) -> all.put(topic, new TreeMap<>(partitions)));
         }
+        if (requireStable) {
+            for (OffsetCommitKey key : pending.keys(groupId)) {
+                if (all.containsKey(key.topic())) {
+                    all.get(key.topic()).replace(key.partition(), CommittedOffset.UNSTABLE);
+                }
+            }
+        }
         return all;
+    }
+
+    boolean hasPending(Group group) {
+        return !pending.keys(group.id).isEmpty();
     }
 
     /** Deletes offsets of partitions that no member reads. */
@@ -115,7 +147,8 @@ final class Offsets {
                 results.add(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
                 continue;
             }
-            if (group.offsets.get(each.topic(), each.partition()) != null) {
+            if (group.offsets.get(each.topic(), each.partition()) != null
+                    || pending.contains(groupId, each.topic(), each.partition())) {
                 records.add(GroupRecords.offsetTombstone(groupId, each.topic(), each.partition()));
             }
             results.add(ErrorCode.NONE);
@@ -137,6 +170,11 @@ final class Offsets {
         group.offsets.topics().forEach((topic, partitions) -> partitions
                 .keySet()
                 .forEach(partition -> records.add(GroupRecords.offsetTombstone(group.id, topic, partition))));
+        for (OffsetCommitKey key : pending.keys(group.id)) {
+            if (group.offsets.get(key.topic(), key.partition()) == null) {
+                records.add(GroupRecords.offsetTombstone(group.id, key.topic(), key.partition()));
+            }
+        }
         return records;
     }
 
@@ -144,7 +182,8 @@ final class Offsets {
     List<MachineRecord> forgetTopic(Group group, String topic, UUID topicId) {
         List<MachineRecord> records = new ArrayList<>();
         group.offsets.partitions(topic).forEach((partition, offset) -> {
-            if (offset.isFor(topicId)) {
+            // A tombstone would also drop a pending offset, which may be for a new topic of this name.
+            if (offset.isFor(topicId) && !pending.contains(group.id, topic, partition)) {
                 records.add(GroupRecords.offsetTombstone(group.id, topic, partition));
             }
         });
@@ -168,7 +207,7 @@ final class Offsets {
         group.offsets.topics().forEach((topic, partitions) -> {
             if (!subscribed.contains(topic)) {
                 partitions.forEach((partition, offset) -> {
-                    if (isExpired(offset, emptySince)) {
+                    if (isExpired(offset, emptySince) && !pending.contains(group.id, topic, partition)) {
                         records.add(GroupRecords.offsetTombstone(group.id, topic, partition));
                     }
                 });

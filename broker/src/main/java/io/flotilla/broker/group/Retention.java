@@ -59,7 +59,7 @@ final class Retention {
 
     private List<MachineRecord> expired(Group group) {
         List<MachineRecord> records = offsets.forgetExpired(group);
-        boolean nothingLeft = records.size() == group.offsets.size();
+        boolean nothingLeft = records.size() == group.offsets.size() && !offsets.hasPending(group);
         if (nothingLeft && group.state() == GroupState.EMPTY && group.pending.isEmpty()) {
             records.add(GroupRecords.groupTombstone(group.id));
         }

@@ -4,6 +4,8 @@ package io.flotilla.broker.metadata;
 public final class TopicNames {
     /** The topic that holds consumer groups and their offsets. */
     public static final String CONSUMER_OFFSETS = "__consumer_offsets";
+    /** The topic that holds the state of transactional ids. */
+    public static final String TRANSACTION_STATE = "__transaction_state";
     /** The name Kafka gives the metadata log; no topic may have it. */
     public static final String CLUSTER_METADATA = "__cluster_metadata";
 
@@ -14,7 +16,7 @@ public final class TopicNames {
 
     /** Whether a topic is the brokers' own: {@code __consumer_offsets} or {@code __transaction_state}. */
     public static boolean isInternal(String name) {
-        return name.equals(CONSUMER_OFFSETS) || name.equals("__transaction_state");
+        return name.equals(CONSUMER_OFFSETS) || name.equals(TRANSACTION_STATE);
     }
 
     /** What is wrong with a name, for the user, or null when it is fine. */

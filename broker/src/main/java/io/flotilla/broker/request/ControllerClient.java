@@ -59,8 +59,13 @@ public final class ControllerClient implements ControllerChannel {
             return CompletableFuture.failedFuture(
                     new ApiException(ErrorCode.NOT_CONTROLLER, "no broker is known to lead the cluster metadata"));
         }
-        if (leader.brokerId() != nodeId) {
-            return peers.call(leader.brokerId(), api, api.highestVersion(), request, TIMEOUT_MS);
+        return askBroker(leader.brokerId(), api, request);
+    }
+
+    /** Sends a request in its highest version to any broker, this one included. */
+    public <R extends ApiMessage> CompletableFuture<R> askBroker(int brokerId, ApiKey api, ApiMessage request) {
+        if (brokerId != nodeId) {
+            return peers.call(brokerId, api, api.highestVersion(), request, TIMEOUT_MS);
         }
         return askHere(api, request);
     }

@@ -36,8 +36,7 @@ class KafkaFilesTest {
         assertThat(config.listeners().advertised()).hasToString("[PLAINTEXT://localhost:9092]");
         assertThat(config.warning().orElseThrow())
                 .hasLineCount(1)
-                .contains(
-                        "transaction.state.log.min.isr, transaction.state.log.replication.factor (transactions are not")
+                .contains("transaction.state.log.min.isr (transaction state is committed")
                 .contains("share.coordinator.state.topic.min.isr", "num.recovery.threads.per.data.dir")
                 .doesNotContain("log.retention.hours", "listener");
     }
@@ -104,7 +103,7 @@ class KafkaFilesTest {
             socket.request.max.bytes=2000000 queued.max.request.bytes=1000000  | is more than queued.max.request.bytes
             raft.heartbeat.interval.ms=200 raft.election.timeout.ms=150        | more than half of raft.election.timeout.ms, 75
             broker.id=2                                                        | differs from node.id
-            transaction.max.timeout.ms=long                                    | must be a whole number
+            transaction.state.log.min.isr=long                                 | must be a whole number
             controller.quorum.bootstrap.servers=localhost:9092,localhost:9192  | set controller.quorum.voters
             controller.quorum.bootstrap.servers=localhost:9093                 | set controller.quorum.voters
             listeners=PLAINTEXT://:1 advertised.listeners=PLAINTEXT://a:1 controller.quorum.bootstrap.servers=b:1 | set controller.quorum.voters

@@ -86,7 +86,7 @@ class FeatureUpgradesTest {
     void theTransactionVersionWaitsForTheFormatVersion() {
         start(HOLDING, HOLDING, HOLDING);
         Update transactions = update("transaction.version", 2, 1);
-        assertThat(refusal(transactions)).contains("needs flotilla.version=2");
+        assertThat(refusal(transactions)).contains("need flotilla.version=2");
 
         assertThat(ask(false, transactions, RAISE).errorCode()).isZero();
         assertThat(levels().areHighest()).isTrue();

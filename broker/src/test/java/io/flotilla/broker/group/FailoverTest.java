@@ -96,7 +96,7 @@ class FailoverTest {
         a.leave();
         bed.failOver();
         assertThat(bed.state()).isEqualTo(GroupState.EMPTY);
-        assertThat(bed.ask(machine -> machine.fetch(GROUP, List.of(GroupBed.partition("t", 0))))
+        assertThat(bed.ask(machine -> machine.fetch(GROUP, List.of(GroupBed.partition("t", 0)), false))
                         .get(0)
                         .offset())
                 .isEqualTo(42);

@@ -3,6 +3,7 @@ package io.flotilla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.PromptFuture;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
@@ -138,7 +139,7 @@ class GroupCoordinatorsTest {
         commit("g", kept);
         bed.metadata.removeTopic("doomed");
         bed.loop.advance(1);
-        var all = bed.groups.submit("g", machine -> machine.fetchAll("g"));
+        var all = bed.groups.submit("g", machine -> machine.fetchAll("g", false));
         bed.loop.run();
         assertThat(all).isCompleted();
         assertThat(all.join().keySet()).containsExactly("kept");

@@ -75,7 +75,8 @@ class GroupStormTest {
         for (Actor actor : actors) {
             generations.add(actor.client.generation);
             leaders += actor.client.leads() ? 1 : 0;
-            CommittedOffset kept = bed.ask(machine -> machine.fetch(GROUP, List.of(GroupBed.partition(actor.name, 0))))
+            CommittedOffset kept = bed.ask(
+                            machine -> machine.fetch(GROUP, List.of(GroupBed.partition(actor.name, 0)), false))
                     .get(0);
             if (actor.acknowledged > 0) {
                 assertThat(kept.offset()).isBetween(actor.acknowledged, actor.attempted);

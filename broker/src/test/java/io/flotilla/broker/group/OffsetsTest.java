@@ -35,7 +35,7 @@ class OffsetsTest {
     }
 
     private Long committed(String topic, int partition) {
-        CommittedOffset found = bed.ask(machine -> machine.fetch(GROUP, List.of(partition(topic, partition))))
+        CommittedOffset found = bed.ask(machine -> machine.fetch(GROUP, List.of(partition(topic, partition)), false))
                 .get(0);
         return found == null ? null : found.offset();
     }
@@ -44,8 +44,8 @@ class OffsetsTest {
     void keepsOffsetsOfThoseWhoAreNotMembers() {
         assertThat(commitAlone(offset("t", 0, 10, "note"), offset("t", 1, 20, null)))
                 .containsOnly(ErrorCode.NONE);
-        List<CommittedOffset> found = bed.ask(
-                machine -> machine.fetch(GROUP, List.of(partition("t", 1), partition("t", 2), partition("t", 0))));
+        List<CommittedOffset> found = bed.ask(machine ->
+                machine.fetch(GROUP, List.of(partition("t", 1), partition("t", 2), partition("t", 0)), false));
         assertThat(found.get(0).metadata()).isEmpty();
         assertThat(found.get(1)).isNull();
         assertThat(found.get(2)).isEqualTo(new CommittedOffset(10, 5, "note", bed.loop.millis(), -1, topicId("t")));
@@ -60,7 +60,7 @@ class OffsetsTest {
                 new CommitCommand(GROUP, new MemberIdentity("", null), -1, -1, false, List.of(offset("t", 0, 2, "")));
         CompletableFuture<List<ErrorCode>> commit = bed.submit(machine -> machine.commit(command));
         CompletableFuture<List<CommittedOffset>> fetch =
-                bed.submit(machine -> machine.fetch(GROUP, List.of(partition("t", 0))));
+                bed.submit(machine -> machine.fetch(GROUP, List.of(partition("t", 0)), false));
         assertThat(fetch).isNotDone();
         bed.failOver();
         assertThat(commit).isCompletedExceptionally();
@@ -137,7 +137,7 @@ class OffsetsTest {
         commitAlone(offset("t", 0, 10, ""));
         TopicPartition namesake = new TopicPartition("t", new UUID(1, 1), 0);
         TopicPartition idUnknown = new TopicPartition("t", TopicPartition.NO_TOPIC_ID, 0);
-        List<CommittedOffset> found = bed.ask(machine -> machine.fetch(GROUP, List.of(namesake, idUnknown)));
+        List<CommittedOffset> found = bed.ask(machine -> machine.fetch(GROUP, List.of(namesake, idUnknown), false));
         assertThat(found.get(0)).isNull();
         assertThat(found.get(1).offset()).isEqualTo(10);
     }
@@ -147,11 +147,11 @@ class OffsetsTest {
         commitAlone(offset("t", 0, 10, ""), offset("u", 0, 20, ""));
         bed.ask(machine -> machine.forgetTopics(Map.of("t", topicId("t"), "u", new UUID(9, 9))));
         bed.loop.advance(1);
-        assertThat(bed.ask(machine -> machine.fetchAll(GROUP)).keySet())
+        assertThat(bed.ask(machine -> machine.fetchAll(GROUP, false)).keySet())
                 .as("u was deleted and made again before the commit")
                 .containsExactly("u");
         bed.failOver();
-        assertThat(bed.ask(machine -> machine.fetchAll(GROUP)).keySet()).containsExactly("u");
+        assertThat(bed.ask(machine -> machine.fetchAll(GROUP, false)).keySet()).containsExactly("u");
     }
 
     @Test

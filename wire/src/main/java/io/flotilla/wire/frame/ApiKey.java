@@ -64,6 +64,7 @@ import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
+import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
@@ -142,7 +143,8 @@ public enum ApiKey {
     DESCRIBE_REPLICAS(DescribeReplicasRequest.API),
     FORCE_REPLICA(ForceReplicaRequest.API),
     READ_COMMITTED(ReadCommittedRequest.API),
-    RANGE_CHECKSUM(RangeChecksumRequest.API);
+    RANGE_CHECKSUM(RangeChecksumRequest.API),
+    TRANSACTION_OUTCOMES(TransactionOutcomesRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

@@ -18,6 +18,7 @@ import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.txn.partition.VerifiedAppends;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -41,7 +42,8 @@ import java.util.concurrent.CompletableFuture;
  * Produce (0), versions 3 to 13: appends one batch to each partition. Whatever {@code acks} says, a record is acknowledged
  * once it is committed: on the disks of a majority of replicas; {@code acks=all} also waits for {@code min.insync.replicas}.
  * With {@code acks=0} there is no response; upon any error the
- * connection is closed, as Kafka does it, so that the producer looks for the leader anew.
+ * connection is closed, as Kafka does it, so that the producer looks for the leader anew. A batch of a transaction is appended
+ * once its coordinator agrees; from v12 on it also adds the partition to the transaction (KIP-890).
  */
 public final class ProduceHandler implements Handler<ProduceRequest, ProduceResponse> {
     /** From this version on producers may use zstd (KIP-110). */
@@ -53,9 +55,11 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
     private static final ThreadLocal<BatchValidator> VALIDATORS = ThreadLocal.withInitial(BatchValidator::new);
 
     private final Partitions partitions;
+    private final VerifiedAppends transactions;
     private final Clock clock;
 
-    public ProduceHandler(Partitions partitions, Clock clock) {
+    public ProduceHandler(Partitions partitions, VerifiedAppends transactions, Clock clock) {
+        this.transactions = transactions;
         this.partitions = partitions;
         this.clock = clock;
     }
@@ -67,10 +71,6 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
 
     @Override
     public CompletableFuture<ProduceResponse> handle(RequestContext context, ProduceRequest request) {
-        if (request.transactionalId() != null) {
-            throw new ApiException(
-                    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "transactions are not supported yet");
-        }
         if (request.acks() < -1 || request.acks() > 1) {
             throw new ApiException(ErrorCode.INVALID_REQUIRED_ACKS, "acks is " + request.acks() + ", not -1, 0 or 1");
         }
@@ -82,14 +82,16 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             TopicInfo info = Partitions.topic(image, topic.name(), topic.topicId());
             boolean byId = !Message.ZERO_UUID.equals(topic.topicId());
             boolean allowed = Partitions.allows(context.permissions(), Operation.WRITE, info, topic.name(), byId);
-            boolean forbidden = info != null && info.internal() && !ADMIN_CLIENT_ID.equals(context.clientId());
+            boolean forbidden = info != null
+                    && info.internal()
+                    && (request.transactionalId() != null || !ADMIN_CLIENT_ID.equals(context.clientId()));
             for (ProduceRequest.Partition partition : topic.partitionData()) {
                 Partitions.Found found = !allowed
                         ? Partitions.Found.DENIED
                         : forbidden
                                 ? new Partitions.Found(null, null, ErrorCode.INVALID_TOPIC_EXCEPTION)
                                 : partitions.find(info, byId, partition.index());
-                produce(context, partition, found, deadline, slot++, answers);
+                produce(context, info, partition, found, deadline, slot++, answers);
             }
         }
         answers.completeIfEmpty();
@@ -98,6 +100,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
 
     private void produce(
             RequestContext context,
+            TopicInfo topic,
             ProduceRequest.Partition partition,
             Partitions.Found found,
             long deadlineNanos,
@@ -107,7 +110,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             answers.set(slot, found.id(), ProduceResult.failed(found.error(), null));
             return;
         }
-        ProduceResult refused = check(context, partition.records(), found.replica());
+        ProduceResult refused = check(context, answers.request.transactionalId(), partition.records(), found.replica());
         if (refused != null) {
             answers.set(slot, found.id(), refused);
             return;
@@ -126,7 +129,19 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             return;
         }
         Acks acks = answers.request.acks() == -1 ? Acks.ALL : Acks.MAJORITY;
-        if (replica.loop().inEventLoop()) {
+        String transactionalId = answers.request.transactionalId();
+        if (transactionalId != null
+                && new RecordBatch().wrap(batch, batch.readerIndex()).isTransactional()) {
+            VerifiedAppends.Append append = new VerifiedAppends.Append(
+                    transactionalId,
+                    topic.name(),
+                    batch,
+                    context.apiVersion(),
+                    acks,
+                    deadlineNanos,
+                    result -> answers.setLater(slot, found.id(), result));
+            replica.loop().execute(() -> Steps.take(answers.future, () -> transactions.produce(replica, append)));
+        } else if (replica.loop().inEventLoop()) {
             replica.produce(batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result));
         } else {
             replica.loop()
@@ -138,7 +153,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
     }
 
     /** What is wrong with the records, or null. */
-    private ProduceResult check(RequestContext context, ByteBuf records, Replica replica) {
+    private ProduceResult check(RequestContext context, String transactionalId, ByteBuf records, Replica replica) {
         if (records == null) {
             return ProduceResult.failed(ErrorCode.INVALID_RECORD, "no records");
         }
@@ -151,9 +166,10 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         if (batch.compressionId() == Compression.ZSTD.id() && context.apiVersion() < FIRST_VERSION_WITH_ZSTD) {
             return ProduceResult.failed(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce version 7");
         }
-        if (batch.isTransactional()) {
+        if (batch.isTransactional() && transactionalId == null) {
             return ProduceResult.failed(
-                    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "transactions are not supported yet");
+                    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    "a transactional batch needs a transactional id in its request");
         }
         if (validator.maxTimestamp() != batch.maxTimestamp()) {
             batch.setMaxTimestamp(TimestampType.CREATE_TIME, validator.maxTimestamp());

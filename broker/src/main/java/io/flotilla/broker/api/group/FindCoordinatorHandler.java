@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.group.CoordinatorException;
-import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -16,7 +16,7 @@ import io.flotilla.wire.message.FindCoordinatorResponse;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * FindCoordinator: which broker to ask about a group. v4 asks for several keys at once (KIP-699). Kinds of coordinators that
+ * FindCoordinator: which broker to ask about a group or a transactional id. v4 asks for several keys at once (KIP-699). Kinds of coordinators that
  * are not here are refused for good, so that a client says so at once instead of trying on.
  */
 public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest, FindCoordinatorResponse> {
@@ -27,10 +27,12 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
 
-    private final GroupCoordinators coordinators;
+    private final Coordinators<?> groups;
+    private final Coordinators<?> transactions;
 
-    public FindCoordinatorHandler(GroupCoordinators coordinators) {
-        this.coordinators = coordinators;
+    public FindCoordinatorHandler(Coordinators<?> groups, Coordinators<?> transactions) {
+        this.groups = groups;
+        this.transactions = transactions;
     }
 
     @Override
@@ -74,17 +76,14 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
         if (!context.permissions().check(Operation.DESCRIBE, resource, key)) {
             return nowhere(key, resource.denial(), resource.denial().message());
         }
-        if (type == TRANSACTION) {
-            return nowhere(key, noTransactions(context), "transactions are not supported by this broker yet");
-        }
-        if (type != GROUP) {
+        if (type != GROUP && type != TRANSACTION) {
             return nowhere(
                     key,
                     ErrorCode.INVALID_REQUEST,
                     "this kind of group (key type " + type + ") is not supported by this broker yet");
         }
         try {
-            BrokerInfo broker = coordinators.coordinator(key);
+            BrokerInfo broker = (type == GROUP ? groups : transactions).coordinator(key);
             HostPort address = broker.address(context.listener());
             if (address == null) {
                 return nowhere(
@@ -99,7 +98,10 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
                     .port(address.port())
                     .build();
         } catch (CoordinatorException e) {
-            return nowhere(key, e.error(), e.getMessage());
+            return nowhere(
+                    key,
+                    e.error() == ErrorCode.UNSUPPORTED_VERSION ? noTransactions(context) : e.error(),
+                    e.getMessage());
         }
     }
 

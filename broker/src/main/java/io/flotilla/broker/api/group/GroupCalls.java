@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.group.CoordinatorException;
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Route;
 import io.flotilla.wire.frame.ErrorCode;

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /**
  * OffsetFetch. v2 may ask for all topics and has an error for the group, v5 brings leader epochs (KIP-320), v7 may insist on
- * stable offsets (KIP-447; without transactions all are), v8 asks for several groups (KIP-709), v10 has topic ids (KIP-848). Inside
+ * stable offsets (KIP-447), v8 asks for several groups (KIP-709), v10 has topic ids (KIP-848). Inside
  * there is one form, v8's; older requests and responses are one group of it.
  *
  * <p>Asked by name, it tells the offsets of the topic that has the name now, so the metadata has to be up to date ({@link
@@ -59,7 +59,8 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         MetadataImage image = metadata.image();
         return PartitionCalls.gather(
-                        groups(context, request), group -> fetchAllowed(context.permissions(), group, image, byId))
+                        groups(context, request),
+                        group -> fetchAllowed(context.permissions(), group, image, byId, request.requireStable()))
                 .thenApply(groups -> response(context, request, groups));
     }
 
@@ -80,12 +81,16 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAllowed(
-            Permissions permissions, OffsetFetchRequest.Group group, MetadataImage image, boolean byId) {
+            Permissions permissions,
+            OffsetFetchRequest.Group group,
+            MetadataImage image,
+            boolean byId,
+            boolean requireStable) {
         if (!permissions.check(Operation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
             return CompletableFuture.completedFuture(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
         }
         if (group.topics() == null) {
-            return fetchAll(group, image, byId)
+            return fetchAll(group, image, byId, requireStable)
                     .thenApply(all -> with(
                             all,
                             all.topics().stream()
@@ -109,7 +114,8 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
                                 .topics(allowed)
                                 .build(),
                         image,
-                        byId)
+                        byId,
+                        requireStable)
                 .thenApply(found -> found.errorCode() == ErrorCode.NONE.code()
                         ? with(found, Access.concat(found.topics(), denied))
                         : found);
@@ -121,7 +127,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetch(
-            OffsetFetchRequest.Group group, MetadataImage image, boolean byId) {
+            OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (OffsetFetchRequest.GroupTopic asked : group.topics()) {
             TopicInfo topic = byId ? image.topic(asked.topicId()) : image.topic(asked.name());
@@ -133,15 +139,16 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
             }
         }
         return GroupCalls.part(
-                coordinators.read(group.groupId(), machine -> machine.fetch(group.groupId(), partitions)),
+                coordinators.read(
+                        group.groupId(), machine -> machine.fetch(group.groupId(), partitions, requireStable)),
                 offsets -> found(group, image, byId, offsets.iterator()),
                 error -> failed(group, error));
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAll(
-            OffsetFetchRequest.Group group, MetadataImage image, boolean byId) {
+            OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
         return GroupCalls.part(
-                coordinators.read(group.groupId(), machine -> machine.fetchAll(group.groupId())),
+                coordinators.read(group.groupId(), machine -> machine.fetchAll(group.groupId(), requireStable)),
                 all -> everything(group, image, byId, all),
                 error -> failed(group, error));
     }
@@ -213,7 +220,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
                 .committedOffset(offset == null ? NO_OFFSET : offset.offset())
                 .committedLeaderEpoch(offset == null ? -1 : offset.leaderEpoch())
                 .metadata(offset == null ? "" : offset.metadata())
-                .errorCode(error.code())
+                .errorCode((CommittedOffset.UNSTABLE.equals(offset) ? ErrorCode.UNSTABLE_OFFSET_COMMIT : error).code())
                 .build();
     }
 

@@ -7,6 +7,8 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.txn.ProducerEpoch;
+import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
@@ -15,17 +17,20 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * InitProducerId (KIP-98): a fresh id with epoch 0 for an idempotent producer, whatever id it had (KIP-360, v3). With a
- * transactional id it is refused: transactions are not supported, and UNSUPPORTED_VERSION is an error that producers neither
- * retry nor mistake for a missing permission.
+ * transactional id, the coordinator fences earlier producers and ends their transaction first. v4 knows PRODUCER_FENCED.
  */
 public final class InitProducerIdHandler implements Handler<InitProducerIdRequest, InitProducerIdResponse> {
     private static final long NO_ID = -1;
     private static final short NO_EPOCH = -1;
 
-    private final ProducerIds ids;
+    private static final int FENCED_SINCE = 4;
 
-    public InitProducerIdHandler(ProducerIds ids) {
+    private final ProducerIds ids;
+    private final TransactionCoordinators coordinators;
+
+    public InitProducerIdHandler(ProducerIds ids, TransactionCoordinators coordinators) {
         this.ids = ids;
+        this.coordinators = coordinators;
     }
 
     @Override
@@ -35,15 +40,22 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
 
     @Override
     public CompletableFuture<InitProducerIdResponse> handle(RequestContext context, InitProducerIdRequest request) {
-        if (request.transactionalId() != null) {
-            boolean empty = request.transactionalId().isEmpty();
-            return CompletableFuture.failedFuture(new ApiException(
-                    empty ? ErrorCode.INVALID_REQUEST : ErrorCode.UNSUPPORTED_VERSION,
-                    "Transactions are not supported; leave transactional.id unset"));
-        }
         if ((request.producerId() == NO_ID) != (request.producerEpoch() == NO_EPOCH)) {
             return CompletableFuture.failedFuture(
                     new ApiException(ErrorCode.INVALID_REQUEST, "Producer id and epoch are known both or neither"));
+        }
+        String transactionalId = request.transactionalId();
+        if (transactionalId != null) {
+            ProducerEpoch client = new ProducerEpoch(request.producerId(), request.producerEpoch());
+            return coordinators
+                    .run(
+                            transactionalId,
+                            machine -> machine.initProducer(transactionalId, request.transactionTimeoutMs(), client))
+                    .thenApply(result -> InitProducerIdResponse.builder()
+                            .errorCode(Fencing.code(result.error(), context, FENCED_SINCE))
+                            .producerId(result.producer().id())
+                            .producerEpoch(result.producer().epoch())
+                            .build());
         }
         return ids.next().thenApply(id -> {
             if (id.isEmpty()) {

@@ -60,7 +60,7 @@ class ProduceHandlerTest {
     }
 
     private ProduceHandler handler(int broker) {
-        return new ProduceHandler(TestClient.partitions(cluster, broker), cluster.loop);
+        return new ProduceHandler(TestClient.partitions(cluster, broker), null, cluster.loop);
     }
 
     /** One batch, or null, for each partition of a topic from 0 on. */
@@ -263,12 +263,9 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void acksAndTransactionsThatMakeNoSenseAreRefusedForAllPartitions() {
+    void acksThatMakeNoSenseAreRefusedForAllPartitions() {
         ProduceRequest.Builder acks = request(topic(TOPIC, Batches.of("a"))).acks((short) 2);
         assertError(only(produce(leader, LATEST, acks)), ErrorCode.INVALID_REQUIRED_ACKS);
-        ProduceRequest.Builder transaction =
-                request(topic(TOPIC, Batches.of("a"))).transactionalId("tx");
-        assertError(only(produce(leader, LATEST, transaction)), ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         assertThat(cluster.replica(leader).highWatermark()).isZero();
     }
 

@@ -41,7 +41,7 @@ class ProduceRoundsTest {
     void findLeader() {
         leader = cluster.awaitLeader();
         rounds = new ProduceRounds(
-                new ProduceHandler(TestClient.partitions(cluster, leader), cluster.loop), () -> processors);
+                new ProduceHandler(TestClient.partitions(cluster, leader), null, cluster.loop), () -> processors);
     }
 
     private static ProduceRequest.Builder request(String value) {
@@ -237,7 +237,7 @@ class ProduceRoundsTest {
             }
         };
         rounds = new ProduceRounds(
-                new ProduceHandler(TestClient.partitions(cluster, leader), outOfMemory), () -> processors);
+                new ProduceHandler(TestClient.partitions(cluster, leader), null, outOfMemory), () -> processors);
         CompletableFuture<ProduceResponse> first = produce(client, LARGE);
         CompletableFuture<ProduceResponse> second = produce(other, LARGE);
         cluster.loop.advance(5);

@@ -66,7 +66,7 @@ final class GroupApis {
             case LIST_GROUPS -> new ListGroupsHandler(bed.groups);
             case DESCRIBE_GROUPS -> new DescribeGroupsHandler(bed.groups);
             case DELETE_GROUPS -> new DeleteGroupsHandler(bed.groups);
-            case FIND_COORDINATOR -> new FindCoordinatorHandler(bed.groups);
+            case FIND_COORDINATOR -> new FindCoordinatorHandler(bed.groups, null);
             default -> throw new IllegalArgumentException("no group API: " + api);
         };
     }

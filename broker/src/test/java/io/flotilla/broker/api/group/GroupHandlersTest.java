@@ -255,21 +255,6 @@ class GroupHandlersTest {
     }
 
     @Test
-    void transactionsAreRefusedForGoodForLibrdkafkaToo() {
-        FindCoordinatorResponse refused = apis.ask(ApiKey.FIND_COORDINATOR, 2, find(2, (byte) 1));
-        assertThat(refused.errorCode()).isEqualTo(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
-        assertThat(refused.errorMessage()).contains("transactions are not supported");
-    }
-
-    @Test
-    void transactionsAreRefusedForGoodWithAReason() {
-        FindCoordinatorResponse refused = apis.ask(ApiKey.FIND_COORDINATOR, 6, find(6, (byte) 1));
-        FindCoordinatorResponse.Coordinator first = refused.coordinators().get(0);
-        assertThat(ErrorCode.of(first.errorCode()).isRetriable()).isFalse();
-        assertThat(first.errorMessage()).contains("transactions").contains("not supported");
-    }
-
-    @Test
     void aMemberOfTheNewProtocolIsToldToUseTheClassicOne() {
         ConsumerGroupHeartbeatRequest join = ConsumerGroupHeartbeatRequest.builder()
                 .groupId("g")

@@ -66,21 +66,10 @@ class InitProducerIdHandlerTest {
     @Test
     void withoutMetadataLeaderItIsWorthTryingAgain() {
         InitProducerIdHandler cutOff =
-                new InitProducerIdHandler(new ProducerIds(cluster.loop, 0, AdminFixture.noController()));
+                new InitProducerIdHandler(new ProducerIds(cluster.loop, 0, AdminFixture.noController()), null);
         InitProducerIdResponse response = cluster.ask(cutOff, 5, idempotent());
         assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(response.producerId()).isEqualTo(-1);
-    }
-
-    @Test
-    void transactionsAreRefusedForGood() {
-        InitProducerIdRequest transactional = InitProducerIdRequest.builder()
-                .transactionalId("tx")
-                .transactionTimeoutMs(1000)
-                .build();
-        ErrorCode error = ErrorCode.of(ask(5, transactional).errorCode());
-        assertThat(error).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(error.isRetriable()).isFalse();
     }
 
     @Test
@@ -93,7 +82,7 @@ class InitProducerIdHandlerTest {
     }
 
     private static InitProducerIdHandler handler(AdminFixture cluster) {
-        return new InitProducerIdHandler(new ProducerIds(cluster.loop, 0, cluster.channel()));
+        return new InitProducerIdHandler(new ProducerIds(cluster.loop, 0, cluster.channel()), null);
     }
 
     private InitProducerIdResponse ask(int version, InitProducerIdRequest request) {

@@ -1,0 +1,96 @@
+package io.flotilla.broker.api.txn;
+
+import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.txn.TransactionGate;
+import io.flotilla.broker.txn.TxnPartition;
+import io.flotilla.broker.txn.partition.MarkerWriter;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.WriteTxnMarkersRequest;
+import io.flotilla.wire.message.WriteTxnMarkersResponse;
+import io.flotilla.wire.record.TransactionMarker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * WriteTxnMarkers: ends transactions in partitions that this broker leads. Coordinators send it, and so do tools that abort a transaction.
+ * v2 names the transaction protocol (KIP-1228). The response keeps the request's order.
+ */
+@NullMarked
+public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> {
+    private final TransactionGate gate;
+    private final MarkerWriter writer;
+
+    public WriteTxnMarkersHandler(TransactionGate gate, MarkerWriter writer) {
+        this.gate = gate;
+        this.writer = writer;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.WRITE_TXN_MARKERS;
+    }
+
+    @Override
+    public CompletableFuture<WriteTxnMarkersResponse> handle(RequestContext context, WriteTxnMarkersRequest request) {
+        try {
+            gate.check();
+        } catch (CoordinatorException e) {
+            ErrorCode error = e.error().isRetriable() ? ErrorCode.NOT_LEADER_OR_FOLLOWER : e.error();
+            return CompletableFuture.completedFuture(response(request, () -> error));
+        }
+        List<CompletableFuture<ErrorCode>> writes = new ArrayList<>();
+        for (WriteTxnMarkersRequest.Marker marker : request.markers()) {
+            for (WriteTxnMarkersRequest.Topic topic : marker.topics()) {
+                topic.partitionIndexes()
+                        .forEach(index -> writes.add(write(marker, new TxnPartition(topic.name(), index))));
+            }
+        }
+        return PartitionCalls.gather(writes, Function.identity())
+                .thenApply(errors -> response(request, errors.iterator()::next));
+    }
+
+    @Override
+    public WriteTxnMarkersResponse error(
+            RequestContext context, WriteTxnMarkersRequest request, ErrorCode error, String message) {
+        return response(request, () -> error);
+    }
+
+    private CompletableFuture<ErrorCode> write(WriteTxnMarkersRequest.Marker marker, TxnPartition partition) {
+        if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
+            return CompletableFuture.completedFuture(ErrorCode.INVALID_REQUEST);
+        }
+        return writer.write(
+                partition,
+                new TransactionMarker(
+                        marker.producerId(),
+                        marker.producerEpoch(),
+                        marker.transactionResult(),
+                        marker.coordinatorEpoch()),
+                marker.transactionVersion());
+    }
+
+    private static WriteTxnMarkersResponse response(WriteTxnMarkersRequest request, Supplier<ErrorCode> nextError) {
+        List<WriteTxnMarkersResponse.Marker> markers = new ArrayList<>();
+        for (WriteTxnMarkersRequest.Marker marker : request.markers()) {
+            List<WriteTxnMarkersResponse.Topic> topics = new ArrayList<>();
+            for (WriteTxnMarkersRequest.Topic topic : marker.topics()) {
+                List<WriteTxnMarkersResponse.Partition> partitions = new ArrayList<>();
+                for (int index : topic.partitionIndexes()) {
+                    partitions.add(new WriteTxnMarkersResponse.Partition(
+                            index, nextError.get().code()));
+                }
+                topics.add(new WriteTxnMarkersResponse.Topic(topic.name(), partitions));
+            }
+            markers.add(new WriteTxnMarkersResponse.Marker(marker.producerId(), topics));
+        }
+        return new WriteTxnMarkersResponse(markers);
+    }
+}

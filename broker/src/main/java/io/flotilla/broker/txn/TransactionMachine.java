@@ -1,0 +1,361 @@
+package io.flotilla.broker.txn;
+
+import io.flotilla.broker.coordinator.FollowUp;
+import io.flotilla.broker.coordinator.Held;
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.Timers;
+import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.MalformedMessageException;
+import io.flotilla.wire.message.TransactionOutcomesRequest;
+import io.flotilla.wire.message.TransactionOutcomesResponse;
+import io.flotilla.wire.record.Record;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The transactional ids of one partition of {@code __transaction_state}. Only replayed records change their state.
+ *
+ * <p>Commands judge a client by the state that a prepared transaction will have once it is complete. So a fenced client is refused at
+ * once, and the rightful one waits for the markers.
+ */
+public final class TransactionMachine implements CoordinatorMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionMachine.class);
+    private static final int MAX_EXPIRED_PER_TURN = 1_000;
+
+    private final int partition;
+    private final Timers timers;
+    private final TransactionServices services;
+    private final Completions completions;
+    private final LogThrottle logThrottle;
+    private final Map<String, Transaction> transactions = new LinkedHashMap<>();
+
+    /** The entries of {@link #transactions} in state Ongoing. */
+    private final Map<String, Transaction> ongoing = new LinkedHashMap<>();
+
+    private record AbortKey(String transactionalId) {}
+
+    /** Creates an empty machine for a partition; {@code term} becomes the coordinator epoch of its markers. */
+    public TransactionMachine(int partition, int term, Timers timers, TransactionServices services) {
+        this.partition = partition;
+        this.timers = timers;
+        this.services = services;
+        this.completions = new Completions(term, timers, services);
+        this.logThrottle = new LogThrottle(services.clock());
+    }
+
+    /**
+     * Gives a producer its id and a new epoch, after aborting a transaction in progress.
+     *
+     * @param client {@link ProducerEpoch#NONE} for a new producer, which fences all earlier ones; otherwise one that recovers (KIP-360)
+     */
+    public Outcome<TxnResult> initProducer(String id, int timeoutMs, ProducerEpoch client) {
+        if (timeoutMs <= 0 || timeoutMs > services.settings().maxTimeoutMs()) {
+            return refuse(ErrorCode.INVALID_TRANSACTION_TIMEOUT);
+        }
+        return initProducer(id, timeoutMs, client, Transaction.NO_ID);
+    }
+
+    private Outcome<TxnResult> initProducer(String id, int timeoutMs, ProducerEpoch client, long freshId) {
+        LongFunction<Outcome<TxnResult>> retry = fresh -> initProducer(id, timeoutMs, client, fresh);
+        Transaction current = transactions.get(id);
+        if (current == null) {
+            return freshId == Transaction.NO_ID
+                    ? withFreshId(retry)
+                    : write(
+                            id,
+                            Transaction.empty(
+                                    freshId, services.rules().firstEpoch(), Transaction.NO_ID, timeoutMs, now()));
+        }
+        boolean recovers = !client.equals(ProducerEpoch.NONE);
+        Transaction settled = current.completed(now());
+        if (recovers && !settled.follows(client) && settled.check(client) != ErrorCode.NONE) {
+            return refuse(ErrorCode.PRODUCER_FENCED);
+        }
+        if (current.state().isPrepared()) {
+            return defer(completions.await(id, () -> retry.apply(freshId)));
+        }
+        if (current.follows(client)) {
+            return Outcome.read(TxnResult.ok(current.producer()));
+        }
+        if (current.isExhausted() && freshId == Transaction.NO_ID) {
+            return withFreshId(retry);
+        }
+        if (current.state() == TransactionState.ONGOING) {
+            Transaction aborted = current.preparedWithNextEpoch(false, recovers, freshId, now());
+            return prepare(id, aborted, completions.await(id, () -> retry.apply(Transaction.NO_ID)));
+        }
+        long previousId = recovers ? current.producerId() : Transaction.NO_ID;
+        return write(
+                id,
+                current.isExhausted()
+                        ? Transaction.empty(freshId, 0, previousId, timeoutMs, now())
+                        : Transaction.empty(current.producerId(), current.epoch() + 1, previousId, timeoutMs, now()));
+    }
+
+    /** Adds partitions to the producer's transaction, and begins one if there is none. */
+    public Outcome<TxnResult> addPartitions(
+            String id, ProducerEpoch client, List<TxnPartition> partitions, boolean v2) {
+        Transaction current = transactions.get(id);
+        if (current == null) {
+            return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+        }
+        ErrorCode error = current.completed(now()).check(client);
+        if (error != ErrorCode.NONE) {
+            return refuse(error);
+        }
+        if (current.state().isPrepared()) {
+            return defer(completions.await(id, () -> addPartitions(id, client, partitions, v2)));
+        }
+        if (current.state() == TransactionState.ONGOING && partitions.stream().allMatch(current::contains)) {
+            return Outcome.read(TxnResult.ok(client));
+        }
+        return write(id, current.adding(partitions, v2, now()));
+    }
+
+    /** Returns for each partition whether the producer may write to it. Never waits: the next transaction must not admit a late batch. */
+    public Outcome<List<ErrorCode>> verifyPartitions(String id, ProducerEpoch client, List<TxnPartition> partitions) {
+        Transaction current = transactions.get(id);
+        return Outcome.read(
+                partitions.stream().map(each -> verify(current, client, each)).toList());
+    }
+
+    private ErrorCode verify(@Nullable Transaction current, ProducerEpoch client, TxnPartition target) {
+        if (current == null) {
+            return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+        }
+        ErrorCode error = current.completed(now()).check(client);
+        if (error != ErrorCode.NONE) {
+            return error;
+        }
+        if (current.state().isPrepared()) {
+            return ErrorCode.CONCURRENT_TRANSACTIONS;
+        }
+        boolean added = current.state() == TransactionState.ONGOING && current.contains(target);
+        return added ? ErrorCode.NONE : ErrorCode.TRANSACTION_ABORTABLE;
+    }
+
+    /** Commits or aborts the producer's transaction. The response leaves once the decision is committed, before the markers. */
+    public Outcome<TxnResult> end(String id, ProducerEpoch client, boolean commit, boolean v2) {
+        return end(id, client, commit, v2, Transaction.NO_ID);
+    }
+
+    private Outcome<TxnResult> end(String id, ProducerEpoch client, boolean commit, boolean v2, long freshId) {
+        Transaction current = transactions.get(id);
+        if (current == null) {
+            return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+        }
+        Transaction settled = current.completed(now());
+        ErrorCode error = settled.check(client);
+        boolean isRetry = settled.state().isComplete() && (v2 ? settled.follows(client) : error == ErrorCode.NONE);
+        if (isRetry) {
+            return commit == (settled.state() == TransactionState.COMPLETE_COMMIT)
+                    ? Outcome.read(TxnResult.ok(settled.producer()))
+                    : refuse(ErrorCode.INVALID_TXN_STATE);
+        }
+        if (error != ErrorCode.NONE) {
+            return refuse(error);
+        }
+        // A v2 producer cannot know whether its first write arrived, so it may abort a transaction that never began.
+        if (current.state() != TransactionState.ONGOING && (commit || !v2)) {
+            return refuse(ErrorCode.INVALID_TXN_STATE);
+        }
+        if (!v2) {
+            return prepare(id, current.prepared(commit, now()), null);
+        }
+        if (current.state().isPrepared()) {
+            return defer(completions.await(id, () -> end(id, client, commit, true, freshId)));
+        }
+        if (current.isExhausted() && freshId == Transaction.NO_ID) {
+            return withFreshId(fresh -> end(id, client, commit, true, fresh));
+        }
+        return prepare(id, current.preparedWithNextEpoch(commit, true, freshId, now()), null);
+    }
+
+    /** Returns the state of a transactional id, or null. */
+    public @Nullable Transaction find(String id) {
+        return transactions.get(id);
+    }
+
+    /** Returns the transactional ids that pass a filter, with their states. */
+    public Outcome<Map<String, Transaction>> list(BiPredicate<String, Transaction> filter) {
+        Map<String, Transaction> found = new LinkedHashMap<>();
+        transactions.forEach((id, transaction) -> {
+            if (filter.test(id, transaction)) {
+                found.put(id, transaction);
+            }
+        });
+        return Outcome.read(found);
+    }
+
+    /** Returns the outcomes of transactions that are open in partitions, as far as this machine knows their producers. */
+    Outcome<TransactionOutcomesResponse> outcomes(List<TransactionOutcomesRequest.Transaction> questions) {
+        Set<Long> wanted = questions.stream()
+                .map(TransactionOutcomesRequest.Transaction::producerId)
+                .collect(Collectors.toSet());
+        Map<Long, Transaction> owners = new HashMap<>();
+        for (Transaction transaction : transactions.values()) {
+            if (wanted.contains(transaction.producerId()) || wanted.contains(transaction.previousProducerId())) {
+                owners.put(transaction.producerId(), transaction);
+                owners.put(transaction.previousProducerId(), transaction);
+            }
+        }
+        List<Byte> outcomes = new ArrayList<>(questions.size());
+        for (TransactionOutcomesRequest.Transaction open : questions) {
+            Transaction owner = owners.get(open.producerId());
+            TransactionOutcome outcome = owner == null
+                    ? TransactionOutcome.UNKNOWN
+                    : owner.outcome(
+                            new ProducerEpoch(open.producerId(), open.producerEpoch()),
+                            new TxnPartition(open.topic(), open.partition()));
+            outcomes.add(outcome.code());
+        }
+        return Outcome.read(new TransactionOutcomesResponse(ErrorCode.NONE.code(), List.of(partition), outcomes));
+    }
+
+    @Override
+    public void replay(Record record) {
+        if (record.key() == null) {
+            return;
+        }
+        try {
+            String id = TransactionRecords.readKey(record.key());
+            Transaction next = record.value() == null ? null : TransactionRecords.readValue(record.value());
+            transactions.compute(id, (key, before) -> next);
+            ongoing.compute(
+                    id, (key, before) -> next != null && next.state() == TransactionState.ONGOING ? next : null);
+        } catch (MalformedMessageException | IndexOutOfBoundsException e) {
+            logThrottle.log(
+                    LOG.atWarn().setCause(e),
+                    "Ignoring the malformed record at offset {} of __transaction_state-{}",
+                    record.offset(),
+                    partition);
+        }
+    }
+
+    /** A deposed coordinator could confirm a write to an ended transaction, or tell a healthy producer that it is fenced. */
+    @Override
+    public boolean confirmsResponses() {
+        return true;
+    }
+
+    @Override
+    public void loaded() {
+        transactions.forEach((id, transaction) -> {
+            if (transaction.state().isPrepared()) {
+                completions.sendMarkers(id, transaction);
+            }
+        });
+        scheduleTimeoutCheck();
+        scheduleExpiration(services.settings().expirationCheckIntervalMs());
+    }
+
+    @Override
+    public void unloaded() {
+        completions.cancelAll();
+    }
+
+    private void scheduleTimeoutCheck() {
+        timers.schedule("timeouts", services.settings().timeoutCheckIntervalMs(), () -> {
+            scheduleTimeoutCheck();
+            ongoing.forEach((id, transaction) -> {
+                if (isTimedOut(transaction)) {
+                    timers.schedule(new AbortKey(id), 0, () -> abortIfTimedOut(id, Transaction.NO_ID));
+                }
+            });
+            return Outcome.read(null);
+        });
+    }
+
+    private boolean isTimedOut(Transaction transaction) {
+        return now() - transaction.startedMs() > transaction.timeoutMs();
+    }
+
+    private Outcome<?> abortIfTimedOut(String id, long freshId) {
+        Transaction current = ongoing.get(id);
+        if (current == null || !isTimedOut(current)) {
+            return Outcome.read(null);
+        }
+        if (current.isExhausted() && freshId == Transaction.NO_ID) {
+            // Without an id, the next check tries again.
+            fetchId(fresh -> fresh.isEmpty() ? Outcome.read(null) : abortIfTimedOut(id, fresh.getAsLong()));
+            return Outcome.read(null);
+        }
+        logThrottle.log(
+                LOG.atInfo(),
+                "Aborting the transaction of producer {} in __transaction_state-{}: it exceeded its timeout of {} ms",
+                current.producerId(),
+                partition,
+                current.timeoutMs());
+        return prepare(id, current.preparedWithNextEpoch(false, true, freshId, now()), null);
+    }
+
+    private void scheduleExpiration(long delayMs) {
+        timers.schedule("expiration", delayMs, () -> {
+            long limit = now() - services.settings().idExpirationMs();
+            List<MachineRecord> tombstones = transactions.entrySet().stream()
+                    .filter(entry -> !entry.getValue().state().isInProgress()
+                            && entry.getValue().updatedMs() <= limit)
+                    .limit(MAX_EXPIRED_PER_TURN)
+                    .map(entry -> TransactionRecords.tombstone(entry.getKey()))
+                    .toList();
+            boolean more = tombstones.size() == MAX_EXPIRED_PER_TURN;
+            scheduleExpiration(more ? 1 : services.settings().expirationCheckIntervalMs());
+            return Outcome.ofMany(tombstones, null);
+        });
+    }
+
+    /** Records a decision. The caller gets its next epoch, unless it is {@code waiting} for the completion. */
+    private Outcome<TxnResult> prepare(String id, Transaction prepared, @Nullable Held<TxnResult> waiting) {
+        TxnResult result = TxnResult.ok(prepared.completed(now()).producer());
+        return new Outcome<>(List.of(TransactionRecords.of(id, prepared)), result, waiting, List.of())
+                .then(List.of(completions.afterPrepare(id, prepared)));
+    }
+
+    /** Runs a command again with an unused producer id. */
+    private Outcome<TxnResult> withFreshId(LongFunction<Outcome<TxnResult>> command) {
+        Held<TxnResult> caller = new Held<>();
+        fetchId(fresh -> Outcome.read(null)
+                .then(List.of(new FollowUp.Resume<>(
+                        caller,
+                        () -> fresh.isEmpty()
+                                ? refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+                                : command.apply(fresh.getAsLong())))));
+        return defer(caller);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The supply never fails.
+    private void fetchId(Function<OptionalLong, Outcome<?>> command) {
+        services.producerIds().get().thenAccept(fresh -> timers.execute(() -> command.apply(fresh)));
+    }
+
+    private static Outcome<TxnResult> write(String id, Transaction next) {
+        return new Outcome<>(List.of(TransactionRecords.of(id, next)), TxnResult.ok(next.producer()));
+    }
+
+    private static Outcome<TxnResult> defer(Held<TxnResult> caller) {
+        return new Outcome<>(List.of(), null, caller, List.of());
+    }
+
+    private static Outcome<TxnResult> refuse(ErrorCode error) {
+        return Outcome.read(TxnResult.failed(error));
+    }
+
+    private long now() {
+        return services.clock().millis();
+    }
+}
