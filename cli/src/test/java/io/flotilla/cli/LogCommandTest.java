@@ -25,6 +25,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -82,6 +83,22 @@ class LogCommandTest {
 
     private Path segment() {
         return directory.resolve("topic-0/00000000000000000000.log");
+    }
+
+    @Test
+    void findsTheDataDirectoriesInABrokersOrAClustersFolder(@TempDir Path cluster) throws IOException {
+        Path broker = Files.createDirectory(cluster.resolve("broker-1"));
+        Files.writeString(broker.resolve("flotilla.log"), "INFO Broker 1 is ready\n");
+        assertThat(flotilla("log", "verify", broker)).isEqualTo(1);
+        assertThat(out()).isEmpty();
+
+        Files.createSymbolicLink(broker.resolve("data"), directory);
+        for (Path folder : new Path[] {broker, cluster}) {
+            assertThat(flotilla("log", "verify", folder)).isZero();
+            assertThat(out()).startsWith("1 partitions").contains("no damage");
+            assertThat(flotilla("log", "dump", folder)).isZero();
+            assertThat(out()).contains("raft-entry").doesNotContain("flotilla.log");
+        }
     }
 
     @Test

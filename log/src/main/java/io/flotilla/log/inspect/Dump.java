@@ -59,7 +59,13 @@ public final class Dump {
      * @throws NoSuchFileException if there is nothing of that
      */
     public void directory(Path directory) throws IOException {
-        if (!filesIn(directory)) {
+        boolean found = filesIn(directory);
+        if (!found) {
+            for (Path inside : LogDirectorySearch.in(files, directory)) {
+                found |= filesIn(inside);
+            }
+        }
+        if (!found) {
             throw new NoSuchFileException(directory.toString(), null, Verifier.NOTHING_KNOWN);
         }
     }
@@ -83,7 +89,7 @@ public final class Dump {
                 || name.equals(PartitionMetadata.FILE)
                 || name.equals(HardStateJournal.FILE)
                 || RedoJournal.isFile(name)
-                || name.endsWith(SegmentFiles.LOG)
+                || SegmentFiles.number(name, SegmentFiles.LOG) >= 0
                 || name.endsWith(Quarantine.SUFFIX)
                 || name.endsWith(SegmentFiles.INDEX)
                 || name.endsWith(SegmentFiles.TIME_INDEX)

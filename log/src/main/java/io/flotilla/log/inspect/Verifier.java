@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -57,17 +58,27 @@ public final class Verifier {
     }
 
     /**
-     * Checks a log directory, or the directory of one partition.
+     * Checks a log directory, the directory of one partition, or the log directories in a broker's or a cluster's folder.
      *
-     * @throws NoSuchFileException if the directory is neither
+     * @throws NoSuchFileException if the directory is none of these
      */
     public Totals verify(Path directory) throws IOException {
+        List<Path> found = isPartition(directory) ? List.of(directory) : LogDirectorySearch.in(files, directory);
+        if (found.isEmpty()) {
+            throw new NoSuchFileException(directory.toString(), null, NOTHING_KNOWN);
+        }
+        for (Path one : found) {
+            verifyOne(one);
+        }
+        return new Totals(partitions, segments, bytes, entries, records, damages);
+    }
+
+    private void verifyOne(Path directory) throws IOException {
         boolean partition = isPartition(directory);
         Path logDirectory = partition ? directory.toAbsolutePath().getParent() : directory;
         boolean identified = files.exists(logDirectory.resolve(MetaProperties.FILE));
-        if (!partition && !identified && !files.exists(logDirectory.resolve(HardStateJournal.FILE))) {
-            throw new NoSuchFileException(directory.toString(), null, NOTHING_KNOWN);
-        }
+        commitMarks.clear();
+        owner = Optional.empty();
         stoppedCleanly = LastStop.read(files, logDirectory) == LastStop.CLEAN;
         journal(logDirectory, partition);
         if (partition) {
@@ -81,12 +92,11 @@ public final class Verifier {
                 entry(directory.resolve(name), name);
             }
         }
-        return new Totals(partitions, segments, bytes, entries, records, damages);
     }
 
     private boolean isPartition(Path directory) throws IOException {
         return files.exists(directory.resolve(PartitionMetadata.FILE))
-                || files.list(directory).stream().anyMatch(name -> name.endsWith(SegmentFiles.LOG));
+                || !SegmentFiles.numbers(files, directory, SegmentFiles.LOG).isEmpty();
     }
 
     private void identity(Path directory, boolean present) throws IOException {
