@@ -10,16 +10,27 @@ final class LineReader {
     private static final int MAX_LINE_BYTES = 32 << 20;
 
     private final InputStream in;
-    private final Runnable beforeWaiting;
+    private final boolean keepsCarriageReturns;
+    private Runnable beforeWaiting = () -> {};
     private byte[] buffer = new byte[64 << 10];
     private int start;
     private int end;
     private long count;
 
-    /** @param beforeWaiting is run whenever the input has nothing more at the moment */
-    LineReader(InputStream in, Runnable beforeWaiting) {
+    /** @param keepsCarriageReturns whether one before a newline is part of its line */
+    LineReader(InputStream in, boolean keepsCarriageReturns) {
         this.in = in;
-        this.beforeWaiting = beforeWaiting;
+        this.keepsCarriageReturns = keepsCarriageReturns;
+    }
+
+    /** Runs the task from now on whenever the input has nothing more at the moment. */
+    void beforeWaiting(Runnable task) {
+        beforeWaiting = task;
+    }
+
+    /** Whether no further line follows; waits for input to find that out. */
+    boolean isAtEnd() throws IOException {
+        return start == end && !read();
     }
 
     /** The next line without its end; null when there is none. */
@@ -28,7 +39,7 @@ final class LineReader {
         while (true) {
             for (int at = start + searched; at < end; at++) {
                 if (buffer[at] == '\n') {
-                    boolean carriageReturn = at > start && buffer[at - 1] == '\r';
+                    boolean carriageReturn = !keepsCarriageReturns && at > start && buffer[at - 1] == '\r';
                     return take(carriageReturn ? at - 1 : at, at + 1);
                 }
             }

@@ -21,7 +21,8 @@ import picocli.CommandLine.TypeConversionException;
         name = "produce",
         description = {
             "Write the lines of the standard input to a topic, one record each, until the input ends.",
-            "What is in them goes out as the bytes they are.",
+            "A byte order mark and the CR of CRLF are dropped; all other bytes go out as they are.",
+            "UTF-16 text, and text whose lines end with CR alone, is refused.",
             "A topic that does not exist is created if the cluster allows that."
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -41,8 +42,12 @@ final class ProduceCommand implements Runnable {
     @Option(
             names = {"-k", "--key-separator"},
             paramLabel = "TEXT",
-            description = "What stands before this in a line is the record's key. Lines without it are refused.")
+            description = "What stands before this in a line is the record's key; \\t is a tab. Blank lines are skipped, and"
+                    + " other lines without it are refused.")
     private String keySeparator;
+
+    @Option(names = "--raw", description = "Split the input at each LF, and change, skip or check nothing else.")
+    private boolean raw;
 
     @Option(
             names = "--acks",
@@ -94,12 +99,22 @@ final class ProduceCommand implements Runnable {
 
     @Override
     public void run() {
-        try (KafkaClient client = cluster.connect();
-                Producer producer = new Producer(client, topic, acks.code, compression)) {
+        try (KafkaClient client = cluster.connect()) {
+            LineReader lines = new LineReader(in, raw);
+            // Before the topic is created, so that refused input leaves nothing behind.
+            byte[] first = raw ? lines.next() : TextLines.first(lines);
+            produce(client, first, lines);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private void produce(KafkaClient client, byte[] first, LineReader lines) {
+        try (Producer producer = new Producer(client, topic, acks.code, compression)) {
             // Whoever types wants each line sent; whoever pipes wants full batches.
-            LineReader lines = new LineReader(in, producer::flush);
+            lines.beforeWaiting(producer::flush);
             try {
-                write(lines, producer);
+                write(first, lines, producer);
             } catch (ClientException | CommandException e) {
                 throw new CommandException("%s%n%d of the %d lines read so far were written"
                         .formatted(e.getMessage(), producer.acknowledged(), lines.count()));
@@ -110,16 +125,20 @@ final class ProduceCommand implements Runnable {
         }
     }
 
-    private void write(LineReader lines, Producer producer) {
+    private void write(byte[] first, LineReader lines, Producer producer) {
         try {
-            for (byte[] line = lines.next(); line != null; line = lines.next()) {
+            for (byte[] line = first; line != null; line = lines.next()) {
                 add(producer, line, lines.count());
             }
             producer.flush();
         } catch (IOException e) {
             producer.flush();
-            throw new CommandException("reading the standard input: " + e.getMessage());
+            throw unreadable(e);
         }
+    }
+
+    private static CommandException unreadable(IOException e) {
+        return new CommandException("reading the standard input: " + e.getMessage());
     }
 
     private void add(Producer producer, byte[] line, long number) {
@@ -127,8 +146,11 @@ final class ProduceCommand implements Runnable {
             producer.add(null, line);
             return;
         }
-        byte[] separator = keySeparator.getBytes(StandardCharsets.UTF_8);
+        byte[] separator = keySeparator.replace("\\t", "\t").getBytes(StandardCharsets.UTF_8);
         int at = indexOf(separator, line);
+        if (at < 0 && !raw && TextLines.isBlank(line)) {
+            return;
+        }
         if (at < 0) {
             producer.flush();
             throw new CommandException("line " + number + " has no key separator '" + keySeparator + "'");

@@ -47,7 +47,7 @@ public final class KafkaClient implements AutoCloseable {
     /**
      * Connects to the first broker that answers.
      *
-     * @param bootstrap comma-separated {@code host:port}
+     * @param bootstrap comma-separated {@code host:port}, or {@code PLAINTEXT://host:port} as in a broker's properties
      * @param timeoutMs how long each operation may take, with everything that is tried again
      * @param patience is asked when no broker can be connected to, and when the time of an operation is over, whether to try on
      * @throws ClientException when none answers
@@ -56,7 +56,7 @@ public final class KafkaClient implements AutoCloseable {
     public static KafkaClient connect(String bootstrap, long timeoutMs, Predicate<ClientException> patience) {
         List<HostPort> addresses = new ArrayList<>();
         for (String address : bootstrap.split(",", -1)) {
-            addresses.add(HostPort.parse(address.trim()));
+            addresses.add(HostPort.parse(withoutListenerName(address.trim())));
         }
         KafkaClient client = new KafkaClient(addresses, timeoutMs, patience);
         while (true) {
@@ -73,6 +73,15 @@ public final class KafkaClient implements AutoCloseable {
                 pause(BACKOFF_MS);
             }
         }
+    }
+
+    private static String withoutListenerName(String address) {
+        String[] parts = address.split("://", 2);
+        if (parts.length == 2 && parts[0].matches("(?i)SSL|SASL_SSL|SASL_PLAINTEXT|https?")) {
+            throw new IllegalArgumentException(
+                    "'" + address + "': " + parts[0] + " is not supported; write host:port or PLAINTEXT://host:port");
+        }
+        return parts[parts.length - 1];
     }
 
     /** How long an operation may take, in milliseconds. */
