@@ -63,7 +63,11 @@ final class ClusterCommand implements Runnable {
                             description = "Port of the first broker, the others count up from it (default: 9092)."
                                     + " Metrics are at the port 552 above: 9644.")
                     Integer basePort,
-            @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker (default: 512m).")
+            @Option(
+                            names = "--heap",
+                            paramLabel = "SIZE",
+                            converter = HeapSize.class,
+                            description = "Heap of each broker, such as 1GB (default: 512m).")
                     String heap,
             @Option(names = "--clean", description = "Delete the cluster's data and settings first.") boolean clean)
             throws IOException, InterruptedException {

@@ -125,7 +125,9 @@ public final class Flotilla implements Runnable {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("flotilla: " + e.getMessage());
-        CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
+        if (e instanceof CommandLine.UnmatchedArgumentException typo) {
+            TypoHints.print(typo);
+        }
         boolean group = !command.getSubcommands().isEmpty();
         if (group) {
             command.usage(err);

@@ -105,7 +105,10 @@ final class LogCommand implements Runnable {
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {"0:no damage", "1:damage found, or the directory cannot be read", "2:wrong usage"})
     int verify(
-            @Parameters(paramLabel = "DIR", description = "A log directory, a partition's, or a broker's or cluster's folder.") Path directory,
+            @Parameters(
+                            paramLabel = "DIR",
+                            description = "A log directory, a partition's, or a broker's or cluster's folder.")
+                    Path directory,
             @Option(names = "--json", description = "Print each problem, and the totals, as a JSON object on a line.")
                     boolean json)
             throws IOException {

@@ -42,8 +42,9 @@ final class ProduceCommand implements Runnable {
     @Option(
             names = {"-k", "--key-separator"},
             paramLabel = "TEXT",
-            description = "What stands before this in a line is the record's key; \\t is a tab. Blank lines are skipped, and"
-                    + " other lines without it are refused.")
+            description =
+                    "What stands before this in a line is the record's key; \\t is a tab. Blank lines are skipped, and"
+                            + " other lines without it are refused.")
     private String keySeparator;
 
     @Option(names = "--raw", description = "Split the input at each LF, and change, skip or check nothing else.")

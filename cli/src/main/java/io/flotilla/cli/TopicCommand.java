@@ -119,9 +119,19 @@ final class TopicCommand implements Runnable {
 
     @Command(name = "delete", description = "Delete a topic with all its records.")
     void delete(
-            @Mixin BootstrapOption cluster, @Parameters(paramLabel = "TOPIC", description = "Its name.") String name) {
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "TOPIC", description = "Its name.") String name,
+            @Option(names = "--force", description = "Delete it even if brokers use it themselves.") boolean force) {
         try (KafkaClient client = cluster.connect()) {
-            new Topics(client).delete(name);
+            Topics topics = new Topics(client);
+            if (!force && topics.isInternal(name)) {
+                throw new CommandException(name + " is an internal topic, and deleting it erases "
+                        + (name.equals("__consumer_offsets")
+                                ? "the offsets of all consumer groups"
+                                : "state that brokers need")
+                        + "\nnothing was deleted; add --force to delete it anyway");
+            }
+            topics.delete(name);
             out().println("Deleted topic " + name);
         }
     }

@@ -33,6 +33,11 @@ class FlotillaTest extends CommandFixture {
             consume t --format a%                    | '%' at the end of the format
             cluster                                  | Say what to do: start, stop, status or pids.
             cluster start --brokers 8                | --brokers must be 1 to 7, but was 8
+            cluster start --heap 512                 | '512' is less than 16 MB; write it with a unit
+            cluster start --heap lots                | 'lots' is not a size
+            cluster start --broke 1                  | Did you mean: --brokers?
+            topic creat t                            | Did you mean: flotilla topic create
+            topic list -b SSL://127.0.0.1:1          | SSL is not supported
             cluster start --base-port 65000          | --base-port must be 1 to
             partition                                | Say what to do: explain, recover or verify.
             partition recover                        | Name the partitions, or say --all.
@@ -58,6 +63,25 @@ class FlotillaTest extends CommandFixture {
                 .isEqualTo(2);
         assertThat(err()).contains(message).doesNotContain("Exception");
         assertThat(out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topic delte t, delete",
+        "topic details t, delete",
+        "partition recovr t-0, recover",
+        "cluster start --clea, --clean",
+        "topic delete t --forc, --force"
+    })
+    void noHintSuggestsDestroyingData(String arguments, String destructive) {
+        assertThat(flotilla(arguments.split(" "))).isEqualTo(2);
+        assertThat(err().lines()).noneMatch(line -> line.startsWith("Did you mean") && line.contains(destructive));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1GB, 1024m", "1g, 1024m", "1.5Gi, 1536m", "512 MiB, 512m", "512m, 512m", "268435456, 256m"})
+    void heapSizesAreReadAsPeopleWriteThem(String text, String forTheJvm) {
+        assertThat(new HeapSize().convert(text)).isEqualTo(forTheJvm);
     }
 
     @ParameterizedTest

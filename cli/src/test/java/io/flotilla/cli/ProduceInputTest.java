@@ -36,7 +36,10 @@ class ProduceInputTest extends CommandFixture {
     private ProduceResponse receive(ProduceRequest request) {
         RecordBatch batch = new RecordBatch()
                 .wrap(request.topicData().get(0).partitionData().get(0).records(), 0);
-        Records.forEach(batch, 1 << 20, record -> received.add(record.keyText() + "=" + record.value().toString(ISO_8859_1)));
+        Records.forEach(
+                batch,
+                1 << 20,
+                record -> received.add(record.keyText() + "=" + record.value().toString(ISO_8859_1)));
         ProduceResponse.Topic topic = ProduceResponse.Topic.builder()
                 .partitionResponses(List.of(ProduceResponse.Partition.builder().build()))
                 .build();

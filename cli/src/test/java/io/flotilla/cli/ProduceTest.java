@@ -69,7 +69,8 @@ class ProduceTest extends CommandFixture {
                                 + record.value().toString(StandardCharsets.ISO_8859_1)));
                 return acknowledged();
             });
-            byte[] input = "k\u00e9=caf\u00e9\n=\u00ff\u0000\r\u0080\r\nno key\n=last".getBytes(StandardCharsets.ISO_8859_1);
+            byte[] input =
+                    "k\u00e9=caf\u00e9\n=\u00ff\u0000\r\u0080\r\nno key\n=last".getBytes(StandardCharsets.ISO_8859_1);
             String[] arguments = {"produce", "t", "-k", "=", "--acks", "1", "-b", kafka.bootstrap()};
 
             assertThat(Flotilla.run(new ByteArrayInputStream(input), out, err, arguments))

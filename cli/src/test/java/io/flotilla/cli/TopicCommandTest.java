@@ -7,6 +7,8 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DeleteTopicsRequest;
+import io.flotilla.wire.message.DeleteTopicsResponse;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,27 @@ class TopicCommandTest extends CommandFixture {
 
             assertThat(out()).isEqualTo("Created topic orders: 4 partitions, replication factor 2\n");
             assertThat(err()).startsWith("Warning: 2 replicas survive no failure");
+        }
+    }
+
+    @Test
+    void onlyAnInternalTopicNeedsForceToBeDeleted() throws IOException {
+        try (FakeKafka kafka = new FakeKafka().topic("__consumer_offsets", 1)) {
+            kafka.on(ApiKey.DELETE_TOPICS, DeleteTopicsRequest.class, request -> DeleteTopicsResponse.builder()
+                    .responses(List.of(DeleteTopicsResponse.Topic.builder().build()))
+                    .build());
+
+            assertThat(flotilla("topic", "delete", "__consumer_offsets", "-b", kafka.bootstrap()))
+                    .isEqualTo(1);
+            assertThat(err()).contains("offsets of all consumer groups", "--force");
+            assertThat(kafka.requests(DeleteTopicsRequest.class)).isEmpty();
+
+            assertThat(flotilla("topic", "delete", "__consumer_offsets", "--force", "-b", kafka.bootstrap()))
+                    .isZero();
+            kafka.topic("orders", 1);
+            assertThat(flotilla("topic", "delete", "orders", "-b", kafka.bootstrap()))
+                    .isZero();
+            assertThat(kafka.requests(DeleteTopicsRequest.class)).hasSize(2);
         }
     }
 

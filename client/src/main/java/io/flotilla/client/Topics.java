@@ -81,6 +81,12 @@ public final class Topics {
         });
     }
 
+    /** Whether the brokers use this topic themselves; false if it does not exist. */
+    public boolean isInternal(String name) {
+        return client.retrying(() -> client.metadata(List.of(name), false)).topics().stream()
+                .anyMatch(MetadataResponse.Topic::isInternal);
+    }
+
     /** All topics, ordered by name. */
     public List<MetadataResponse.Topic> list() {
         return client.retrying(() -> client.metadata(null, false)).topics().stream()

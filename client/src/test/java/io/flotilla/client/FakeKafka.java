@@ -83,6 +83,7 @@ public final class FakeKafka implements AutoCloseable {
                         .build()))
                 .topics(List.of(MetadataResponse.Topic.builder()
                         .name(name)
+                        .isInternal(name.startsWith("__"))
                         .topicId(TOPIC_ID)
                         .partitions(all)
                         .build()))

@@ -24,7 +24,8 @@ final class LogDirectorySearch {
 
     private static void search(FileSystem files, Path folder, int depth, List<Path> found) {
         try {
-            if (files.exists(folder.resolve(MetaProperties.FILE)) || files.exists(folder.resolve(HardStateJournal.FILE))) {
+            if (files.exists(folder.resolve(MetaProperties.FILE))
+                    || files.exists(folder.resolve(HardStateJournal.FILE))) {
                 found.add(folder);
             } else if (depth < MAX_DEPTH) {
                 for (String name : files.list(folder)) {
