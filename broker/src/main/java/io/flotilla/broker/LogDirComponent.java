@@ -69,7 +69,11 @@ final class LogDirComponent implements Component {
         directories.markCommitted();
         directories.watch();
         long minFreeBytes = parts.config().get(StorageProperties.MIN_FREE_BYTES);
-        blocking.execute(() -> directories.upkeep(minFreeBytes));
+        int formatVersion = parts.metadata().image().features().formatVersion();
+        blocking.execute(() -> {
+            directories.upkeep(minFreeBytes);
+            directories.raiseFormat(formatVersion);
+        });
     }
 
     @Override

@@ -164,7 +164,7 @@ class LogDirectoryTest {
     @Test
     void refusesAnUnreadableIdentity() throws IOException {
         close(open(NODE_1));
-        SmallFiles.replace(disk, ROOT.resolve(MetaProperties.FILE), "version=2\n");
+        SmallFiles.replace(disk, ROOT.resolve(MetaProperties.FILE), "version=0\n");
         assertThatThrownBy(() -> open(NODE_1)).isInstanceOf(IOException.class).hasMessageContaining("version");
     }
 

@@ -1,6 +1,8 @@
 package io.flotilla.broker.lifecycle;
 
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.dir.KafkaData;
@@ -21,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,9 +116,13 @@ public final class LogDirectories {
 
     private static LogDirectory open(Path path, int nodeId, Environment environment, LogRules rules)
             throws IOException {
-        String cluster = MetaProperties.read(environment.files(), path)
-                .map(MetaProperties::clusterId)
-                .orElse(null);
+        Optional<MetaProperties> stored = MetaProperties.read(environment.files(), path);
+        int format = stored.map(MetaProperties::formatVersion).orElse(1);
+        if (format > Feature.FORMAT.highest()) {
+            throw new LogDirectoryException("This broker is too old for log directory " + path + ": "
+                    + FeatureSupport.shortfall(Feature.FORMAT.title(), format, Feature.FORMAT.highest()));
+        }
+        String cluster = stored.map(MetaProperties::clusterId).orElse(null);
         return LogDirectory.open(
                 environment.files(),
                 path,
@@ -343,6 +350,19 @@ public final class LogDirectories {
                 LOG.debug("{} is still to be waited for", directory.path(), e);
             } catch (IOException e) {
                 directory.fail("it cannot be told how much space it has", e);
+            }
+        });
+    }
+
+    /** Records the cluster's format version in each directory that lacks it. To be called periodically; blocks. */
+    public void raiseFormat(int formatVersion) {
+        working().forEach(directory -> {
+            try {
+                directory.raiseFormat(formatVersion);
+            } catch (ShortageException e) {
+                LOG.debug("Cannot record the format version in {} yet", directory.path(), e);
+            } catch (IOException e) {
+                directory.fail("the format version cannot be written", e);
             }
         });
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Whose a log directory is, and the refusal of all others. Blocking; not thread-safe, except for {@link #get}. */
 final class DirectoryIdentity {
@@ -18,6 +19,7 @@ final class DirectoryIdentity {
     private final FileSystem files;
     private final Path path;
     private final Closeable lock;
+    private final AtomicBoolean raisingFormat = new AtomicBoolean();
     private volatile MetaProperties identity;
     /** What this process would call a new directory. */
     private UUID idIfNew;
@@ -82,7 +84,7 @@ final class DirectoryIdentity {
 
     /** Gives the directory another id, as if a new one had come in its place. */
     void renew() throws IOException {
-        MetaProperties renewed = new MetaProperties(identity.clusterId(), identity.nodeId(), idIfNew);
+        MetaProperties renewed = new MetaProperties(identity.clusterId(), identity.nodeId(), idIfNew, identity.formatVersion());
         renewed.write(files, path);
         identity = renewed;
     }
@@ -91,9 +93,28 @@ final class DirectoryIdentity {
     void joinCluster(String clusterId) throws IOException {
         refuseOtherCluster(identity.clusterId(), clusterId);
         if (identity.clusterId() == null) {
-            MetaProperties joined = new MetaProperties(clusterId, identity.nodeId(), identity.directoryId());
+            MetaProperties joined = new MetaProperties(clusterId, identity.nodeId(), identity.directoryId(), identity.formatVersion());
             joined.write(files, path);
             identity = joined;
+        }
+    }
+
+    /**
+     * Records a higher format version. Does nothing until {@link #joinCluster} has finished, or while another call writes: two
+     * writers would share the temporary file.
+     */
+    void raiseFormat(int formatVersion) throws IOException {
+        if (identity.clusterId() == null || !raisingFormat.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            if (identity.formatVersion() < formatVersion) {
+                MetaProperties raised = new MetaProperties(identity.clusterId(), identity.nodeId(), identity.directoryId(), formatVersion);
+                raised.write(files, path);
+                identity = raised;
+            }
+        } finally {
+            raisingFormat.set(false);
         }
     }
 

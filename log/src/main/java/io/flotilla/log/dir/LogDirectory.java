@@ -233,6 +233,16 @@ public final class LogDirectory {
         identity.joinCluster(clusterId);
     }
 
+    /**
+     * Records the cluster's format version, so that older releases refuse this directory. Never lowers it. Does nothing while the
+     * directory is still opening or joining its cluster, so call it periodically.
+     */
+    public void raiseFormat(int formatVersion) throws IOException {
+        if (journal != null) {
+            identity.raiseFormat(formatVersion);
+        }
+    }
+
     /** What its broker wants to find again here. */
     public DirectoryNotes notes() {
         return notes;

@@ -15,12 +15,27 @@ import java.util.UUID;
  * @param clusterId the cluster, as Kafka clients are told it; null, and absent in the file, until the broker has joined one
  * @param nodeId the broker
  * @param directoryId the directory itself, chosen when it was first used
+ * @param formatVersion the newest format that files in the directory may have; 1 or more
  */
-public record MetaProperties(String clusterId, int nodeId, UUID directoryId) {
+public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int formatVersion) {
     /** Name of the file. */
     public static final String FILE = "meta.properties";
 
-    private static final String VERSION = "1";
+    /**
+     * The first release knows no format versions. It stops only at a {@code version=} other than 1, and prints the value. Kafka's
+     * tools need version 1, take the last value, and also accept a colon.
+     */
+    private static final String LATER_VERSION =
+            """
+            version=%d (Flotilla's format version; older releases cannot open this directory)
+            # For Kafka's tools:
+            version:1
+            """;
+
+    /** The identity of a directory of format version 1. */
+    public MetaProperties(String clusterId, int nodeId, UUID directoryId) {
+        this(clusterId, nodeId, directoryId, 1);
+    }
 
     /**
      * Reads a directory's file; the directory need not be opened for that.
@@ -35,14 +50,15 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId) {
         }
         Map<String, String> values = PropertyLines.parse(SmallFiles.readText(files, file), "=");
         try {
-            if (!VERSION.equals(values.get("version"))) {
-                throw new LogDirectoryException(
-                        file + ": version must be " + VERSION + ", is " + values.get("version"));
+            String version = PropertyLines.required(values, "version").split(" ", 2)[0];
+            if (!version.matches("[1-9][0-9]{0,3}")) {
+                throw new LogDirectoryException(file + ": version must be a number from 1, is " + version);
             }
             return Optional.of(new MetaProperties(
                     values.get("cluster.id"),
                     Integer.parseInt(PropertyLines.required(values, "node.id")),
-                    Ids.parse(PropertyLines.required(values, "directory.id"))));
+                    Ids.parse(PropertyLines.required(values, "directory.id")),
+ Integer.parseInt(version)));
         } catch (IllegalArgumentException e) {
             throw new LogDirectoryException(file + ": " + e.getMessage());
         }
@@ -50,7 +66,8 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId) {
 
     /** Writes the file durably. */
     public void write(FileSystem files, Path directory) throws IOException {
-        String text = "version=%s\nnode.id=%d\ndirectory.id=%s\n".formatted(VERSION, nodeId, Ids.format(directoryId))
+        String text = (formatVersion == 1 ? "version=1\n" : LATER_VERSION.formatted(formatVersion))
+                + "node.id=%d\ndirectory.id=%s\n".formatted(nodeId, Ids.format(directoryId))
                 + (clusterId == null ? "" : "cluster.id=" + clusterId + "\n");
         SmallFiles.replace(files, directory.resolve(FILE), text);
     }
