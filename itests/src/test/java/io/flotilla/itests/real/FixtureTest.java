@@ -23,7 +23,7 @@ final class FixtureTest {
     static final Path FIXTURES = Path.of("src", "test", "resources", "fixtures");
 
     static IntStream formatVersions() {
-        return IntStream.rangeClosed(Feature.FORMAT.lowest(), 1);
+        return IntStream.rangeClosed(Feature.FORMAT.lowest(), Feature.FORMAT.highest());
     }
 
     @ParameterizedTest(name = "format version {0}")

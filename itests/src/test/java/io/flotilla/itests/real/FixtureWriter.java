@@ -33,12 +33,15 @@ final class FixtureWriter {
         properties.put("log.cleaner.backoff.ms", "200");
         try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-writer"))) {
             Fixture fixture = new Fixture(new Clients(cluster.bootstrap()));
-            // Two starts, so that every log has two terms.
+            // Restarts, so that every log has several terms, and the metadata log has records after its snapshot.
             cluster.startBroker(1, release, properties);
             cluster.awaitReady();
             fixture.writeFirstHalf();
             assertThat(cluster.stop(1)).isZero();
-            cluster.startBroker(1);
+            if (!Release.FIRST_COMMIT.equals(commit)) {
+                snapshotMetadata(cluster, release);
+            }
+            cluster.startBroker(1, release, properties);
             cluster.awaitReady();
             fixture.writeSecondHalf();
             fixture.assertWhole();
@@ -46,6 +49,14 @@ final class FixtureWriter {
             cluster.assertLogsClean();
             zip(cluster.data(1), FixtureTest.FIXTURES.resolve(System.getProperty("flotilla.fixture") + ".zip"));
         }
+    }
+
+    private static void snapshotMetadata(ProcessCluster cluster, Release release) throws Exception {
+        cluster.startBroker(1, release, Map.of("metadata.log.max.snapshot.interval.ms", "1"));
+        cluster.awaitReady();
+        Await.until(
+                "the metadata log starts with a snapshot", () -> cluster.log(1).contains("starts with the snapshot"));
+        assertThat(cluster.stop(1)).isZero();
     }
 
     private static void zip(Path directory, Path zip) throws IOException {

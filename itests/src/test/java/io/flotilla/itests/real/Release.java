@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 
 /** A build of Flotilla that a broker process can run. */
 record Release(String classPath) {
+    /** The first release; it has format version 1. */
+    static final String FIRST_COMMIT = "6ee6c6c9";
+
     /** The code under test. */
     static final Release PRESENT = new Release(System.getProperty("java.class.path"));
 

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 /** Brokers of the previous release and of the present code in one cluster, under load. */
 @Tag("full")
 final class RollingUpgradeTest {
-    /** The last release with format version 1. */
-    private static final String PREVIOUS_COMMIT = "6ee6c6c9";
+    /** The broker would write a metadata snapshot after every change, if the levels allowed it. */
+    private static final Map<String, String> HELD =
+            Map.of("feature.auto.upgrade.enable", "false", "metadata.log.max.snapshot.interval.ms", "1");
 
-    private static final Map<String, String> HELD = Map.of("feature.auto.upgrade.enable", "false");
     private static final int HIGHEST = Feature.FORMAT.highest();
     private static final String TOPIC = "rolled";
     private static final int PARTITIONS = 3;
@@ -55,7 +55,7 @@ final class RollingUpgradeTest {
 
     @BeforeAll
     static void buildPreviousRelease() throws IOException {
-        previous = Release.build(PREVIOUS_COMMIT);
+        previous = Release.build(Release.FIRST_COMMIT);
     }
 
     @AfterEach
@@ -147,6 +147,19 @@ final class RollingUpgradeTest {
         assertNothingAcknowledgedIsLost();
         assertNoBrokerMetAnythingUnreadable();
         cluster.assertLogsClean();
+    }
+
+    @Test
+    void aLoneOldBrokerStopsAtNewerDataAndLeavesItWhole() throws Exception {
+        cluster = ProcessCluster.stopped(1, TestDirectory.empty("rolling-too-late"));
+        FixtureTest.unzip(HIGHEST, cluster.data(1));
+        cluster.startBroker(1, previous, Fixture.PROPERTIES);
+        assertThat(cluster.awaitExit(1)).isEqualTo(1);
+        assertThat(cluster.log(1)).contains("older releases cannot open this directory");
+
+        cluster.startBroker(1, Release.PRESENT, Fixture.PROPERTIES);
+        cluster.awaitReady();
+        new Fixture(new Clients(cluster.bootstrap())).assertWhole();
     }
 
     /** Restarts brokers one by one. After each, the cluster must take records and a change of its metadata. */

@@ -84,7 +84,8 @@ final class DirectoryIdentity {
 
     /** Gives the directory another id, as if a new one had come in its place. */
     void renew() throws IOException {
-        MetaProperties renewed = new MetaProperties(identity.clusterId(), identity.nodeId(), idIfNew, identity.formatVersion());
+        MetaProperties renewed =
+                new MetaProperties(identity.clusterId(), identity.nodeId(), idIfNew, identity.formatVersion());
         renewed.write(files, path);
         identity = renewed;
     }
@@ -93,7 +94,8 @@ final class DirectoryIdentity {
     void joinCluster(String clusterId) throws IOException {
         refuseOtherCluster(identity.clusterId(), clusterId);
         if (identity.clusterId() == null) {
-            MetaProperties joined = new MetaProperties(clusterId, identity.nodeId(), identity.directoryId(), identity.formatVersion());
+            MetaProperties joined =
+                    new MetaProperties(clusterId, identity.nodeId(), identity.directoryId(), identity.formatVersion());
             joined.write(files, path);
             identity = joined;
         }
@@ -109,7 +111,8 @@ final class DirectoryIdentity {
         }
         try {
             if (identity.formatVersion() < formatVersion) {
-                MetaProperties raised = new MetaProperties(identity.clusterId(), identity.nodeId(), identity.directoryId(), formatVersion);
+                MetaProperties raised = new MetaProperties(
+                        identity.clusterId(), identity.nodeId(), identity.directoryId(), formatVersion);
                 raised.write(files, path);
                 identity = raised;
             }

@@ -25,8 +25,7 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
      * The first release knows no format versions. It stops only at a {@code version=} other than 1, and prints the value. Kafka's
      * tools need version 1, take the last value, and also accept a colon.
      */
-    private static final String LATER_VERSION =
-            """
+    private static final String LATER_VERSION = """
             version=%d (Flotilla's format version; older releases cannot open this directory)
             # For Kafka's tools:
             version:1
@@ -58,7 +57,7 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
                     values.get("cluster.id"),
                     Integer.parseInt(PropertyLines.required(values, "node.id")),
                     Ids.parse(PropertyLines.required(values, "directory.id")),
- Integer.parseInt(version)));
+                    Integer.parseInt(version)));
         } catch (IllegalArgumentException e) {
             throw new LogDirectoryException(file + ": " + e.getMessage());
         }
