@@ -371,6 +371,11 @@ public final class BrokerProperties {
                             StorageProperties.REDO_BYTES,
                             StorageProperties.MIN_FREE_BYTES)),
             new Section(
+                    "Metadata snapshots",
+                    List.of(
+                            StorageProperties.METADATA_SNAPSHOT_BYTES,
+                            StorageProperties.METADATA_SNAPSHOT_INTERVAL_MS)),
+            new Section(
                     "Compaction",
                     List.of(
                             CleanerProperties.ENABLE,
