@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.replica.Rules;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Brokers without faults or workloads, for tests that say themselves what happens. Brokers 1 to 3 vote on the metadata. */
 final class CalmCluster {
@@ -26,6 +28,7 @@ final class CalmCluster {
     private final List<SimBroker> brokers = new ArrayList<>();
 
     private final Map<String, String> overrides;
+    private Variant variant = Variant.RIGHT;
 
     CalmCluster() {
         this(Map.of());
@@ -34,6 +37,21 @@ final class CalmCluster {
     /** @param overrides further properties of all brokers */
     CalmCluster(Map<String, String> overrides) {
         this.overrides = overrides;
+    }
+
+    /** Brokers that start from now on keep to these rules. */
+    void runWith(Rules rules) {
+        variant = new Variant(rules, UnaryOperator.identity(), Variant.SAFE_DRIFT);
+    }
+
+    /** Checks the running brokers from now on, as a simulation does. */
+    void watch() {
+        Oracle oracle = new Oracle(world);
+        for (SimBroker broker : brokers) {
+            broker.process().observe(() -> oracle.look(broker));
+            oracle.look(broker);
+        }
+        new MetadataOracle(world, network, brokers, oracle).check();
     }
 
     /** Starts brokers 1 to {@code size}, and waits until they are ready. */
@@ -66,7 +84,7 @@ final class CalmCluster {
                 "controlled.shutdown.timeout.ms",
                 "60000"));
         properties.putAll(overrides);
-        return new SimBroker(id, world, network, metrics, 1, properties, Variant.RIGHT);
+        return new SimBroker(id, world, network, metrics, 1, properties, variant);
     }
 
     SimBroker broker(int id) {

@@ -1,8 +1,13 @@
 package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.replica.Rules;
+import io.flotilla.broker.replica.WrongServing;
+import io.flotilla.log.LogRules;
+import io.flotilla.raft.core.SafetyRules;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
@@ -218,13 +223,25 @@ class ReportedStateTest {
         assertReported(1, List.of(1, 2, 4), List.of(), 1, 2, 3, 4, 5);
     }
 
+    private void loseMajority() {
+        create(1, 4, 5);
+        cluster.watch();
+        cluster.broker(4).kill();
+        cluster.broker(5).kill();
+        cluster.run(5_000);
+    }
+
+    @Test
+    void theSimulatorCatchesALeaderThatDoesNotAnnounceItsResignation() {
+        cluster.runWith(new Rules(SafetyRules.RAFT, LogRules.LOG, WrongServing.RESIGNATION_NOT_ANNOUNCED));
+        cluster.start(5);
+        assertThatThrownBy(this::loseMajority).hasMessageContaining("ceased to lead a majority");
+    }
+
     @Test
     void aLeaderThatLostItsMajorityIsNoLeaderAndItsBrokerStillGetsReady() {
         cluster.start(5);
-        create(1, 4, 5);
-        cluster.broker(4).kill();
-        cluster.broker(5).kill();
-        cluster.run(1_500);
+        loseMajority();
         assertReported(-1, List.of(), List.of(4, 5), 1, 2, 3);
         assertThat(ErrorCode.of(metadata(2).topics().get(0).partitions().get(0).errorCode()))
                 .isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
