@@ -1,6 +1,8 @@
 package io.flotilla.kafkatests;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
@@ -57,11 +59,24 @@ public final class FlotillaExtension implements TestTemplateInvocationContextPro
                 .provideTestTemplateInvocationContexts(context)
                 .map(FlotillaExtension::clusterConfig)
                 .distinct()
-                .map(config -> new Invocation(config, context));
+                .map(config -> new Invocation(withoutJoinRace(config, context), context));
     }
 
     private static ClusterConfig clusterConfig(TestTemplateInvocationContext kafkas) {
         return TestUtils.fieldValue(kafkas, RaftClusterInvocationContext.class, "clusterConfig");
+    }
+
+    /**
+     * Lets the consumers of the session timeout tests join in one generation. Their rebalance timeout is shorter than their
+     * heartbeat interval, so consumers that miss the tests' initial delay of 10 ms evict each other forever, in Kafka too.
+     */
+    private static ClusterConfig withoutJoinRace(ClusterConfig config, ExtensionContext test) {
+        if (!test.getRequiredTestMethod().getName().endsWith("MultiConsumerSessionTimeoutTest")) {
+            return config;
+        }
+        Map<String, String> properties = new HashMap<>(config.serverProperties());
+        properties.put("group.initial.rebalance.delay.ms", "2000");
+        return ClusterConfig.builder(config).setServerProperties(properties).build();
     }
 
     /** One run of a test, with its cluster. */
