@@ -5,6 +5,7 @@ import io.flotilla.broker.BrokerTestHooks;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.replica.Rules;
 import java.util.Map;
 
 /** A machine with a disk, and the broker that runs on it, most of the time. */
@@ -113,6 +114,11 @@ final class SimBroker {
         observer = newObserver;
     }
 
+    /** Every second broker holds so little that its producers and coordinators meet backpressure all the time. */
+    private Rules rules() {
+        return id % 2 == 0 ? variant.rules().withMaxUnsettledBytes(256) : variant.rules();
+    }
+
     void start() {
         if (process != null) {
             return;
@@ -132,7 +138,7 @@ final class SimBroker {
                     started.environment(
                             network.port(started, host()), variant.disk().apply(disk.files())),
                     metrics,
-                    variant.rules());
+                    rules());
             broker.closed().thenRun(() -> exited(started));
         } catch (SimCrash e) {
             // Crashed while it read its disk.

@@ -56,9 +56,6 @@ public final class ReplicaOpener {
 
     private static final long MAX_INFLIGHT_BYTES = 4L << 20;
 
-    /** Bytes one partition takes while a majority of its replicas, or the leader's disk, does not keep up. */
-    private static final long MAX_UNSETTLED_BYTES = 64L << 20;
-
     /** Small, because the log before a metadata snapshot leaves the disk in whole segments. A larger batch gets a segment of its own. */
     private static final int METADATA_SEGMENT_BYTES = 1 << 20;
 
@@ -240,7 +237,7 @@ public final class ReplicaOpener {
                         Shard.ELECTION_TICKS,
                         MAX_INFLIGHT_APPENDS,
                         MAX_INFLIGHT_BYTES,
-                        MAX_UNSETTLED_BYTES,
+                        rules.maxUnsettledBytes(),
                         leaseMs * 1_000_000L),
                 durableState(log, promised, isForgetful(log, terms.alone())),
                 environment.random().newGenerator(),

@@ -4,17 +4,27 @@ import io.flotilla.broker.txn.TransactionRules;
 import io.flotilla.log.LogRules;
 import io.flotilla.raft.core.SafetyRules;
 
-/** The rules that replicas keep to. Nobody but a test that proves that wrong ones are noticed runs any but {@link #ALL}. */
-public record Rules(SafetyRules raft, LogRules log, ServingRules serving, TransactionRules transactions) {
+/**
+ * The rules that replicas keep to. Nobody but a test that proves that wrong ones are noticed runs any but {@link #ALL}.
+ *
+ * @param maxUnsettledBytes what one partition takes while a majority of its replicas, or the leader's disk, does not keep up; tests and
+ *     simulations lower it so that small batches reach the {@link Backlog}
+ */
+public record Rules(
+        SafetyRules raft, LogRules log, ServingRules serving, TransactionRules transactions, long maxUnsettledBytes) {
     /** All of them as they must be. */
     public static final Rules ALL = new Rules(SafetyRules.RAFT, LogRules.LOG, ServingRules.SERVING);
 
-    /** With the transaction coordinator's correct rules. */
+    /** With the transaction rules and the limit that brokers run with. */
     public Rules(SafetyRules raft, LogRules log, ServingRules serving) {
-        this(raft, log, serving, TransactionRules.TRANSACTIONS);
+        this(raft, log, serving, TransactionRules.TRANSACTIONS, 64L << 20);
     }
 
     public Rules withTransactions(TransactionRules changed) {
-        return new Rules(raft, log, serving, changed);
+        return new Rules(raft, log, serving, changed, maxUnsettledBytes);
+    }
+
+    public Rules withMaxUnsettledBytes(long bytes) {
+        return new Rules(raft, log, serving, transactions, bytes);
     }
 }

@@ -2,7 +2,6 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.model.PartitionId;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
@@ -17,10 +16,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A leader that is offered more than it may hold slows its producers down, and refuses them only when it cannot go on. */
 class BacklogTest {
-    private static final String MEBIBYTE = "x".repeat(1 << 20);
+    private static final int KIBIBYTE = 1 << 10;
+    private static final int MEBIBYTE = 1 << 20;
 
-    /** So many batches of a mebibyte fill a partition. */
-    private static final int FULL = 64;
+    /** So many batches of a kibibyte fill a partition here. */
+    private static final int FULL = 8;
 
     private static final long TIMEOUT_MS = 1_000;
 
@@ -31,6 +31,14 @@ class BacklogTest {
     @Order(2)
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
+
+    BacklogTest() {
+        limitPartitionsTo(FULL * KIBIBYTE);
+    }
+
+    private void limitPartitionsTo(long bytes) {
+        cluster.brokers.values().forEach(broker -> broker.rules = Rules.ALL.withMaxUnsettledBytes(bytes));
+    }
 
     private int leader;
     private Replica replica;
@@ -53,9 +61,9 @@ class BacklogTest {
         return answer;
     }
 
-    private List<CompletableFuture<ProduceResult>> sendMebibytes(Replica to, int count) {
+    private List<CompletableFuture<ProduceResult>> sendMany(Replica to, int count, int bytes) {
         return IntStream.range(0, count)
-                .mapToObj(i -> send(to, Batches.of(MEBIBYTE), Acks.MAJORITY))
+                .mapToObj(i -> send(to, Batches.of("x".repeat(bytes)), Acks.MAJORITY))
                 .toList();
     }
 
@@ -69,7 +77,7 @@ class BacklogTest {
     @Test
     void aBurstWaitsWithoutTimingOutAndIsStoredInOrder() {
         holdDisks();
-        List<CompletableFuture<ProduceResult>> answers = new ArrayList<>(sendMebibytes(replica, FULL));
+        List<CompletableFuture<ProduceResult>> answers = new ArrayList<>(sendMany(replica, FULL, KIBIBYTE));
         for (int sequence = 0; sequence < 40; sequence++) {
             answers.add(send(replica, Batches.of(7, 0, sequence, "small"), Acks.ALL));
         }
@@ -85,7 +93,7 @@ class BacklogTest {
     @Test
     void aCoordinatorWaitsForTheLeadersDiskAndKnowsItsOffsets() {
         cluster.broker(leader).holdDisk();
-        assertStoredInOrder(sendMebibytes(replica, FULL), 0);
+        assertStoredInOrder(sendMany(replica, FULL, KIBIBYTE), 0);
         List<CompletableFuture<Long>> appended = new ArrayList<>();
         cluster.loop.execute(() -> {
             appended.add(replica.append(Batches.of("a", "b")));
@@ -103,7 +111,7 @@ class BacklogTest {
     @Test
     void aLeaderWithoutAMajorityEndsWhatWaits() {
         cluster.cutOff(leader);
-        List<CompletableFuture<ProduceResult>> answers = sendMebibytes(replica, FULL + 2);
+        List<CompletableFuture<ProduceResult>> answers = sendMany(replica, FULL + 2, KIBIBYTE);
         assertThat(answers).noneMatch(CompletableFuture::isDone);
         cluster.await(() -> !replica.isLeading());
         assertThat(answers).map(answer -> answer.getNow(null).error()).containsOnly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -113,7 +121,7 @@ class BacklogTest {
     @Test
     void aStalledPartitionRefusesBatchesUntilItCommitsAgain() {
         holdDisks();
-        List<CompletableFuture<ProduceResult>> answers = sendMebibytes(replica, FULL + 1);
+        List<CompletableFuture<ProduceResult>> answers = sendMany(replica, FULL + 1, KIBIBYTE);
         cluster.loop.advance((Backlog.STALL_SECONDS - 1) * 1000);
         assertThat(answers).noneMatch(CompletableFuture::isDone);
         cluster.loop.advance(2_000);
@@ -139,21 +147,14 @@ class BacklogTest {
     }
 
     @Test
-    void partitionsThatAreNotFullWaitForASlowDiskThatTheyShare() {
-        List<Replica> led = new ArrayList<>();
-        cluster.createTopic("many", 9);
-        for (int partition = 0; partition < 9; partition++) {
-            Replica one =
-                    cluster.broker(leader).replicas().get(new PartitionId(TestCluster.topicId("many"), partition));
-            if (one.isLeading()) {
-                led.add(one);
-            }
-        }
+    void aPartitionBelowItsOwnLimitWaitsWhenItsDiskIsFarBehind() {
+        cluster.stopAll();
+        limitPartitionsTo(Long.MAX_VALUE);
+        cluster.startAll();
+        replica = cluster.replica(cluster.awaitLeader());
         holdDisks();
-        sendMebibytes(led.get(0), 50);
-        sendMebibytes(led.get(1), 50);
-        List<CompletableFuture<ProduceResult>> answers = sendMebibytes(led.get(2), 30);
-        assertThat(led.get(2).log().logEndOffset()).isEqualTo(2 * FULL - 100);
+        List<CompletableFuture<ProduceResult>> answers = sendMany(replica, 130, MEBIBYTE);
+        assertThat(replica.log().logEndOffset()).isEqualTo(128);
         assertThat(answers).noneMatch(CompletableFuture::isDone);
         // Writing all that to three disks in memory would not fit the heap.
         IntStream.rangeClosed(1, 3).forEach(cluster::kill);

@@ -58,6 +58,9 @@ public final class TestBroker {
     /** Survives the process. */
     public final MemoryFileSystem files = new MemoryFileSystem();
 
+    /** Takes effect at the next start. */
+    Rules rules = Rules.ALL;
+
     /** Where the broker's buffers come from. */
     final ScarceMemory memory = new ScarceMemory();
 
@@ -214,7 +217,7 @@ public final class TestBroker {
         peers.listen(shards);
         Metrics metrics = new Metrics();
         copies = new PeerCopies(id, peers, () -> List.of(1, 2, 3), metrics.damageFound, metrics.damageRepaired);
-        ReplicaOpener opener = new ReplicaOpener(id, 0, shards, environment, assignments, copies, Rules.ALL);
+        ReplicaOpener opener = new ReplicaOpener(id, 0, shards, environment, assignments, copies, rules);
         SortedMap<String, String> nothing = Collections.emptySortedMap();
         ConfigLayers layers = new ConfigLayers(nothing, nothing, nothing);
         replicas = new Replicas(
