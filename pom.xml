@@ -125,7 +125,6 @@
           <configuration>
             <compilerArgs>
               <arg>-Xlint:all,-processing</arg>
-              <arg>-Werror</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -192,13 +191,14 @@
 
   <profiles>
     <!-- Error Prone on all sources and NullAway on main sources, except generated ones and those in .mvn/lint-exempt.properties.
-         -Dlint.skip turns both off. -->
+         Warnings are errors. -Dlint.skip turns all of this off, so that a newer JDK's warnings cannot break a user's build. -->
     <profile>
       <id>lint</id>
       <activation>
         <property><name>!lint.skip</name></property>
       </activation>
       <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
         <!-- The disabled checks only suggest Error Prone's own annotations, on which Flotilla does not depend. -->
         <errorprone.args>
           -XepExcludedPaths:.*/target/generated-(test-)?sources/.*|.*/src/(main|test)/java/(${lint.exempt})[.]java

@@ -56,7 +56,7 @@ enum WrongVariant {
 
     final Variant variant;
 
-    /** Whether some ten seeds do, so that every build can look for it. */
+    /** Whether some ten seeds do, so that the full suite can look for it. */
     boolean showsSoon() {
         return SHOW_SOON.contains(this);
     }

@@ -47,7 +47,7 @@ public abstract class DispatcherFixture {
     public final List<TestConnection> connections = new ArrayList<>();
     public final TestConnection client = connect();
 
-    public TestConnection connect() {
+    public final TestConnection connect() {
         TestConnection connection = new TestConnection(loop, dispatcher.client("PLAINTEXT"));
         connections.add(connection);
         return connection;

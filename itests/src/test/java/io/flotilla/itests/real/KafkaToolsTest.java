@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -86,6 +87,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void consumerGroups(Clients clients) throws Exception {
         clients.createTopic("tool-groups", 1);
         clients.produce(new TopicPartition("tool-groups", 0), Clients.numbered("value", 5));
@@ -136,6 +138,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void configs(Clients clients) throws Exception {
         clients.createTopic("tool-configs", 1);
         Command configs = tool(CONFIGS)
@@ -164,6 +167,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void offsetsLogDirsAndDeletionOfRecords(ProcessCluster cluster, Clients clients) throws Exception {
         clients.createTopic("tool-offsets", 2);
         clients.produce(new TopicPartition("tool-offsets", 1), Clients.numbered("value", 10));
@@ -192,6 +196,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void performanceOfProducersAndConsumers(Clients clients) throws Exception {
         clients.createTopic("tool-perf", 3);
         assertThat(tool(TOOLS + "ProducerPerformance")
@@ -240,6 +245,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void segmentFilesAreKafkas(ProcessCluster cluster, Clients clients) throws Exception {
         clients.createTopic("tool-dump", 1);
         clients.produce(new TopicPartition("tool-dump", 0), "dumped");
