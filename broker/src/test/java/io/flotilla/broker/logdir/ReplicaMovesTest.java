@@ -298,6 +298,7 @@ class ReplicaMovesTest {
 
     /** Power goes at any step: one copy counts, and it has all that was acknowledged. The move comes about if it was promised. */
     @Test
+    @Tag("full")
     void aPowerLossAtAnyStepLeavesOneCopyThatCounts() throws IOException {
         boolean sawBefore = false;
         int sawAfter = 0;

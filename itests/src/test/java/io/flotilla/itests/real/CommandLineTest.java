@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The distribution, unpacked where a user might, and its command, used as the README says. */
@@ -133,6 +134,7 @@ class CommandLineTest {
 
     /** A full disk is told from a broken one by the C library's words. */
     @Test
+    @Tag("full")
     void theJvmHearsOfErrorsInEnglishWhateverTheUserSpeaks() throws Exception {
         program("jdk/bin/java", "echo \"$LANG,$LC_ALL,$LC_MESSAGES\"");
         assertThat(run(withFakes("LC_ALL=de_DE.UTF-8", "help"), "").lines()).containsExactly("de_DE.UTF-8,,C");
@@ -145,6 +147,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("full")
     void aBrokerHasTheSecondCompilerWhereThereAreProcessorsToSpare() throws Exception {
         program("jdk/bin/java", "echo \"$@\"");
         program("bin/getconf", "echo $PROCESSORS");
@@ -169,6 +172,7 @@ class CommandLineTest {
 
     /** The JVM's own answer takes half a second, in which the loop that asks does nothing else. */
     @Test
+    @Tag("full")
     void aBrokerIsToldAtOnceThatThereIsNoMemoryForBuffers() throws Exception {
         program("jdk/bin/java", "printf '%s\\n' \"$@\"");
         List<String> started = run(withFakes("FLOTILLA_OPTS=-XX:MaxDirectMemorySize=16m", "start"), "")
@@ -181,6 +185,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("full")
     void itFindsItsLibrariesWhereCdpathIsSet() throws Exception {
         program("jdk/bin/java", "echo started");
         String relative = dir.relativize(home).resolve("bin/flotilla").toString();
@@ -189,6 +194,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("full")
     void aStartThatEndsWhileItPreparesLeavesNothing() throws Exception {
         // Stands for the JVM that prepares: it has written something when the script is told to end.
         program("jdk/bin/java", """
@@ -206,6 +212,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("full")
     void itSaysWhereABrokerMayHaveTooFewFilesOpen() throws Exception {
         program("jdk/bin/java", "echo started");
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 40 && exec \"$@\"", "sh"));

@@ -199,6 +199,7 @@ class ForceReplicaHandlerTest {
 
     /** Brokers and clients believe only in the latest term they have heard of. */
     @Test
+    @Tag("full")
     void whoBeginsAnewIsKnownToThoseWhoRememberLaterTerms() {
         cluster.reassign(1);
         cluster.await(() -> !cluster.assignment().isPending());
