@@ -12,7 +12,9 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -27,7 +29,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The walls of {@code docs/architecture.md}: who may know whom, and who may ask the world for time, threads, chance and files. */
-@AnalyzeClasses(packages = "io.flotilla", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "io.flotilla",
+        importOptions = {DoNotIncludeTests.class, WallsTest.NoTestJars.class})
 class WallsTest {
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES =
@@ -38,6 +42,14 @@ class WallsTest {
                     "io.flotilla.cli..", "io.flotilla.client..", "io.flotilla.log.fs..")
             .or(named("io.flotilla.broker.env.System"))
             .or(named("io.flotilla.broker.net.Netty"));
+
+    /** Leaves out the test support that other modules share as jars. */
+    static final class NoTestJars implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar");
+        }
+    }
 
     private static DescribedPredicate<JavaClass> named(String prefix) {
         return DescribedPredicate.describe(prefix + "*", type -> type.getName().startsWith(prefix));

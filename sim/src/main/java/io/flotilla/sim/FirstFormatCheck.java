@@ -25,8 +25,8 @@ final class FirstFormatCheck {
     /** Checks what is committed now on each ready broker. Skips a log that a fault has closed or made unreadable. */
     void run() {
         for (SimBroker broker : cluster.running()) {
-Replica metadata = broker.isReady() ? broker.broker().replicas().metadata() : null;
-if (metadata != null) {
+            Replica metadata = broker.isReady() ? broker.broker().replicas().metadata() : null;
+            if (metadata != null) {
                 long committed = metadata.log().committedIndex();
                 if (metadata.log().logStartOffset() > 0) {
                     world.fail("broker " + broker.id() + " has trimmed its metadata log while levels are held", null);
