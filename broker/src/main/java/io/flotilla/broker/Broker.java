@@ -87,6 +87,7 @@ public final class Broker {
         all.add(groups);
         all.add(transactions);
         all.add(new BalanceComponent(parts));
+        all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));
         if (http) {
             all.add(new HttpComponent(parts));

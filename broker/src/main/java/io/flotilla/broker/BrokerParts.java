@@ -30,6 +30,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.PeerIdentity;
 import io.flotilla.broker.peer.PeerLinks;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
@@ -64,6 +65,7 @@ final class BrokerParts {
     private final Metrics metrics;
     private final Rules rules;
     private final Health health = new Health();
+    private final Quotas quotas;
     private final long incarnation;
     private final LogDirectories directories;
     private final EventLoop loop;
@@ -109,6 +111,7 @@ final class BrokerParts {
         this.environment = environment;
         this.metrics = metrics;
         this.rules = rules;
+        this.quotas = new Quotas(QuotaComponent.windows(config), environment.clock(), metrics);
         this.directories = directories;
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();
@@ -295,6 +298,10 @@ final class BrokerParts {
 
     Health health() {
         return health;
+    }
+
+    Quotas quotas() {
+        return quotas;
     }
 
     PeerCopies copies() {

@@ -20,6 +20,7 @@ import io.flotilla.broker.api.internal.AssignmentReachedHandler;
 import io.flotilla.broker.api.internal.MetadataBegunHandler;
 import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
 import io.flotilla.broker.api.internal.RegisterBrokerHandler;
+import io.flotilla.broker.api.quota.AlterClientQuotasHandler;
 import io.flotilla.broker.api.security.CreateAclsHandler;
 import io.flotilla.broker.api.security.DeleteAclsHandler;
 import io.flotilla.broker.component.Component;
@@ -117,14 +118,15 @@ final class ControllerComponent implements Component {
         VoterChanges voterChanges = new VoterChanges(parts::metadataReplica, clock);
         NewLeaders newLeaders = new NewLeaders(parts.view(), clock);
         return List.of(
-                new CreateTopicsHandler(leader, newLeaders),
-                new CreatePartitionsHandler(leader, newLeaders),
-                new DeleteTopicsHandler(leader),
                 new CreateAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
                 new DeleteAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
+                new CreateTopicsHandler(leader, newLeaders, parts.quotas()),
+                new CreatePartitionsHandler(leader, newLeaders, parts.quotas()),
+                new DeleteTopicsHandler(leader, parts.quotas()),
                 new AlterPartitionReassignmentsHandler(leader),
                 new ListPartitionReassignmentsHandler(leader),
                 new AssignmentReachedHandler(leader),
+                new AlterClientQuotasHandler(leader),
                 new AlterConfigsHandler(leader),
                 new IncrementalAlterConfigsHandler(
                         leader, new BrokerLoggers(parts.config().nodeId(), LogLevels.find())),

@@ -32,7 +32,8 @@ final class ListenerComponent implements Component {
         ControllerForwarder forwarder =
                 new ControllerForwarder(config.nodeId(), parts.leaders(), parts.peers(), environment.clock());
         RequestLimits limits = RequestLimits.of(config.queuedRequestBytes());
-        Dispatcher dispatcher = new Dispatcher(table, limits, forwarder, environment.clock(), parts.metrics());
+        Dispatcher dispatcher =
+                new Dispatcher(table, limits, forwarder, parts.quotas(), environment.clock(), parts.metrics());
         listeners = BoundListeners.bind(config, environment.network(), dispatcher, parts.peerLinks());
     }
 

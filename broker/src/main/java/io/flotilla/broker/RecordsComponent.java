@@ -46,7 +46,13 @@ final class RecordsComponent implements Component {
                 new ProduceRounds(
                         new ProduceHandler(partitions, transactions, clock),
                         parts.environment().scheduler()::processors),
-                new FetchHandler(partitions, sessions, nearest, config.get(BrokerProperties.FETCH_MAX_BYTES), clock),
+                new FetchHandler(
+                        partitions,
+                        sessions,
+                        nearest,
+                        config.get(BrokerProperties.FETCH_MAX_BYTES),
+                        parts.quotas(),
+                        clock),
                 new ListOffsetsHandler(partitions),
                 new OffsetForLeaderEpochHandler(partitions),
                 new DeleteRecordsHandler(partitions, clock),

@@ -327,6 +327,7 @@ public final class BrokerProperties {
                             ListenerProperties.UNAUTHENTICATED_FRAME_BYTES,
                             SOCKET_SEND_BUFFER,
                             SOCKET_RECEIVE_BUFFER)),
+            new Section("Quotas", QuotaProperties.ALL),
             new Section(
                     "Consumer groups and producers",
                     List.of(

@@ -10,10 +10,13 @@ import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;
+import io.flotilla.wire.message.AlterClientQuotasRequest;
+import io.flotilla.wire.message.AlterClientQuotasResponse;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
@@ -154,25 +157,38 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request) {
-        return new TopicCreation(state, config, defaults(), layers(), liveness, random).create(request);
+        return createTopics(request, MutationQuota.unlimited());
+    }
+
+    public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request, MutationQuota quota) {
+        return new TopicCreation(state, config, defaults(), layers(), liveness, random).create(request, quota);
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
-        return new PartitionCreation(state, config, liveness).create(request);
+        return createPartitions(request, MutationQuota.unlimited());
+    }
+
+    public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request, MutationQuota quota) {
+        return new PartitionCreation(state, config, liveness).create(request, quota);
     }
 
     public Outcome<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {
-        return deleteTopics(request, Permissions.ALL);
+        return deleteTopics(request, Permissions.ALL, MutationQuota.unlimited());
     }
 
     /** Deletes the topics that the sender may delete. */
-    public Outcome<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request, Permissions permissions) {
-        return new TopicDeletion(state, config, permissions).delete(request);
+    public Outcome<DeleteTopicsResponse> deleteTopics(
+            DeleteTopicsRequest request, Permissions permissions, MutationQuota quota) {
+        return new TopicDeletion(state, config, permissions).delete(request, quota);
     }
 
     /** The commands that change ACLs, for one request. */
     public AclChanges acls() {
         return new AclChanges(state);
+    }
+
+    public Outcome<AlterClientQuotasResponse> alterClientQuotas(AlterClientQuotasRequest request) {
+        return new QuotaChanges(state).alter(request);
     }
 
     public Outcome<AlterPartitionReassignmentsResponse> alterReassignments(AlterPartitionReassignmentsRequest request) {

@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.CreatePartitionsRequest;
@@ -26,12 +27,12 @@ final class PartitionCreation {
         this.planner = new PartitionPlanner(state, config, liveness);
     }
 
-    Outcome<CreatePartitionsResponse> create(CreatePartitionsRequest request) {
+    Outcome<CreatePartitionsResponse> create(CreatePartitionsRequest request, MutationQuota quota) {
         Set<String> repeated = Duplicates.in(request.topics(), CreatePartitionsRequest.Topic::name);
         List<CreatePartitionsResponse.Topic> results = new ArrayList<>();
         for (CreatePartitionsRequest.Topic topic : request.topics()) {
             if (!repeated.contains(topic.name())) {
-                results.add(createOrRefuse(topic));
+                results.add(createOrRefuse(topic, request.validateOnly() ? MutationQuota.unlimited() : quota));
             }
         }
         for (String name : repeated) {
@@ -39,16 +40,20 @@ final class PartitionCreation {
         }
         return new Outcome<>(
                 request.validateOnly() ? List.of() : records,
-                CreatePartitionsResponse.builder().results(results).build());
+                CreatePartitionsResponse.builder()
+                        .throttleTimeMs(quota.throttleTimeMs())
+                        .results(results)
+                        .build());
     }
 
-    private CreatePartitionsResponse.Topic createOrRefuse(CreatePartitionsRequest.Topic topic) {
+    private CreatePartitionsResponse.Topic createOrRefuse(CreatePartitionsRequest.Topic topic, MutationQuota quota) {
         try {
             TopicInfo existing = state.topicsByName.get(topic.name());
             if (existing == null) {
                 throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + topic.name() + "' does not exist");
             }
             List<List<Integer>> added = plan(existing, topic);
+            Refusal.unlessWithin(quota, added.size());
             records.add(RecordType.encode(new ClusterPartitionsRecord(
                     existing.id(),
                     existing.partitions(),

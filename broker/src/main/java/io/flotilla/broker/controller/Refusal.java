@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 
 /** Why one thing a request asked for is not done; the rest of the request goes on. Carries no stack trace. */
@@ -12,6 +13,15 @@ final class Refusal extends RuntimeException {
     Refusal(ErrorCode error, String message) {
         super(message, null, false, false);
         this.error = error;
+    }
+
+    /** Charges a change of partitions, or throws the refusal that clients retry after the response's throttle time. */
+    static void unlessWithin(MutationQuota quota, int partitions) {
+        if (!quota.tryCharge(partitions)) {
+            throw new Refusal(
+                    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                    "The client is over its controller_mutation_rate; retry in " + quota.throttleTimeMs() + " ms");
+        }
     }
 
     short code() {

@@ -12,6 +12,7 @@ import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
@@ -58,12 +59,12 @@ final class TopicCreation {
         this.planner = new PartitionPlanner(state, config, liveness);
     }
 
-    Outcome<CreateTopicsResponse> create(CreateTopicsRequest request) {
+    Outcome<CreateTopicsResponse> create(CreateTopicsRequest request, MutationQuota quota) {
         Set<String> repeated = Duplicates.in(request.topics(), CreateTopicsRequest.Topic::name);
         List<CreateTopicsResponse.Topic> results = new ArrayList<>();
         for (CreateTopicsRequest.Topic topic : request.topics()) {
             if (!repeated.contains(topic.name())) {
-                results.add(createOrRefuse(topic, request.validateOnly()));
+                results.add(createOrRefuse(topic, request.validateOnly(), quota));
             }
         }
         for (String name : repeated) {
@@ -71,10 +72,14 @@ final class TopicCreation {
         }
         return new Outcome<>(
                 request.validateOnly() ? List.of() : records,
-                CreateTopicsResponse.builder().topics(results).build());
+                CreateTopicsResponse.builder()
+                        .throttleTimeMs(quota.throttleTimeMs())
+                        .topics(results)
+                        .build());
     }
 
-    private CreateTopicsResponse.Topic createOrRefuse(CreateTopicsRequest.Topic topic, boolean validateOnly) {
+    private CreateTopicsResponse.Topic createOrRefuse(
+            CreateTopicsRequest.Topic topic, boolean validateOnly, MutationQuota quota) {
         try {
             checkName(topic.name());
             SortedMap<String, String> configs = configs(topic);
@@ -82,6 +87,9 @@ final class TopicCreation {
                     new NewSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), Map.of(), configs);
             settings.requireReadable(state.features);
             List<List<Integer>> replicas = topic.assignments().isEmpty() ? placed(topic) : assigned(topic);
+            if (!validateOnly) {
+                Refusal.unlessWithin(quota, replicas.size());
+            }
             UUID id = newId();
             add(topic.name(), id, replicas, configs);
             if (!validateOnly) {

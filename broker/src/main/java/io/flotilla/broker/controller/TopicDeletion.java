@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
@@ -38,25 +39,30 @@ final class TopicDeletion {
         this.enabled = config.get(BrokerProperties.DELETE_TOPICS);
     }
 
-    Outcome<DeleteTopicsResponse> delete(DeleteTopicsRequest request) {
+    Outcome<DeleteTopicsResponse> delete(DeleteTopicsRequest request, MutationQuota quota) {
         List<DeleteTopicsResponse.Topic> results = new ArrayList<>();
         for (String name : request.topicNames()) {
-            results.add(deleteOrRefuse(name, Message.ZERO_UUID));
+            results.add(deleteOrRefuse(name, Message.ZERO_UUID, quota));
         }
         for (DeleteTopicsRequest.Topic topic : request.topics()) {
-            results.add(deleteOrRefuse(topic.name(), topic.topicId()));
+            results.add(deleteOrRefuse(topic.name(), topic.topicId(), quota));
         }
         return new Outcome<>(
-                records, DeleteTopicsResponse.builder().responses(results).build());
+                records,
+                DeleteTopicsResponse.builder()
+                        .throttleTimeMs(quota.throttleTimeMs())
+                        .responses(results)
+                        .build());
     }
 
-    private DeleteTopicsResponse.Topic deleteOrRefuse(String name, UUID id) {
+    private DeleteTopicsResponse.Topic deleteOrRefuse(String name, UUID id, MutationQuota quota) {
         var result = DeleteTopicsResponse.Topic.builder().name(name).topicId(id);
         try {
             TopicInfo topic = find(name, id);
             if (!deleted.add(topic.id())) {
                 throw Duplicates.refusal("topic " + topic.name());
             }
+            Refusal.unlessWithin(quota, topic.partitions());
             records.add(RecordType.encode(new ClusterTopicRemovalRecord(topic.id())));
             return result.name(topic.name()).topicId(topic.id()).build();
         } catch (Refusal refusal) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class MetadataImage {
     private final HashPMap<UUID, TopicInfo> topicsById;
     private final HashPMap<UUID, Long> deletedTopics;
     private final long lastDeletion;
+    private final QuotaTable quotas;
     private final TreePMap<String, String> clusterConfigs;
     private final TreePMap<Integer, TreePMap<String, String>> brokerConfigs;
 
@@ -47,6 +49,7 @@ public final class MetadataImage {
         this.topicsByName = state.topicsByName;
         this.topicsById = state.topicsById;
         this.deletedTopics = state.deletedTopics;
+        this.quotas = state.quotas;
         this.lastDeletion = state.deletions.isEmpty() ? -1 : state.deletions.lastKey();
         this.clusterConfigs = state.clusterConfigs;
         this.brokerConfigs = state.brokerConfigs;
@@ -185,6 +188,11 @@ public final class MetadataImage {
     /** The topics from this name on, ordered by name. */
     public Collection<TopicInfo> topicsFrom(String name) {
         return topicsByName.tailMap(name, true).values();
+    }
+
+    /** The client quotas; the same object in all images until one of them changes. */
+    public QuotaTable quotas() {
+        return quotas;
     }
 
     /** Cluster-wide dynamic broker configuration (explicitly set values only). */

@@ -75,6 +75,7 @@ final class MetadataSnapshot {
         state.brokers.values().forEach(this::addBroker);
         // After the brokers: it replaces the directories that their records imply.
         state.disks.forEach((broker, disks) -> add(StateRecords.of(broker, disks)));
+        state.quotas.toRecords().forEach(this::add);
         addConfigs(ConfigResource.BROKER, "", state.clusterConfigs);
         state.brokerConfigs.forEach((broker, configs) -> addConfigs(ConfigResource.BROKER, broker.toString(), configs));
         for (TopicInfo topic : state.topicsByName.values()) {

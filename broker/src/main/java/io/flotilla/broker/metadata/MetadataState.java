@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
@@ -12,6 +13,7 @@ import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
+import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.ClusterTopicStateRecord;
@@ -63,6 +65,8 @@ public final class MetadataState {
     /** Topic names by their {@link TopicNames#metricForm}, of which two topics must not share one. */
     public HashPMap<String, String> namesByMetricForm = HashTreePMap.empty();
 
+    public QuotaTable quotas = QuotaTable.EMPTY;
+
     public TreePMap<String, String> clusterConfigs = TreePMap.empty();
     TreePMap<Integer, TreePMap<String, String>> brokerConfigs = TreePMap.empty();
 
@@ -104,6 +108,8 @@ public final class MetadataState {
             acls = AclRecords.apply(acls, acl);
         } else if (message instanceof ClusterProducerIdsRecord ids) {
             nextProducerId = ids.nextProducerId();
+        } else if (message instanceof ClusterQuotaRecord quota) {
+            quotas = quotas.with(quota);
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();
         } else if (message instanceof ClusterTopicStateRecord topic) {

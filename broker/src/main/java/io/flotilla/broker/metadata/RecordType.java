@@ -12,6 +12,7 @@ import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
+import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterSnapshotPartRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
@@ -74,7 +75,8 @@ public enum RecordType {
             23,
             ClusterDeletedTopicRecord.class,
             ClusterDeletedTopicRecord.HIGHEST_VERSION,
-            ClusterDeletedTopicRecord::read);
+            ClusterDeletedTopicRecord::read),
+    QUOTA(40, ClusterQuotaRecord.class, ClusterQuotaRecord.HIGHEST_VERSION, ClusterQuotaRecord::read);
 
     private static final RecordType[] TYPES = values();
 

@@ -3,6 +3,8 @@ package io.flotilla.broker.request;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.quota.QuotaWindows;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
@@ -16,12 +18,25 @@ public final class Dispatcher {
     private final HandlerTable table;
     private final RequestLimits limits;
     private final ControllerForwarder forwarder;
+    private final Quotas quotas;
     private final Clock clock;
     private final RequestBudget budget;
     private final AtomicLong connections = new AtomicLong();
 
+    /** Creates a dispatcher without quotas. */
     public Dispatcher(
             HandlerTable table, RequestLimits limits, ControllerForwarder forwarder, Clock clock, Metrics metrics) {
+        this(table, limits, forwarder, new Quotas(QuotaWindows.DEFAULT, clock, metrics), clock, metrics);
+    }
+
+    public Dispatcher(
+            HandlerTable table,
+            RequestLimits limits,
+            ControllerForwarder forwarder,
+            Quotas quotas,
+            Clock clock,
+            Metrics metrics) {
+        this.quotas = quotas;
         this.table = table;
         this.limits = limits;
         this.forwarder = forwarder;
@@ -32,7 +47,7 @@ public final class Dispatcher {
 
     /** A handler for one connection from a client to the listener of this name. */
     public ConnectionHandler client(String listener) {
-        return new KafkaConnection(this, limits, false, listener);
+        return quotas.admitting(new KafkaConnection(this, limits, false, listener));
     }
 
     /** A handler for the requests of another broker, which may use the private APIs too and is not held back by limits. */
@@ -46,6 +61,10 @@ public final class Dispatcher {
 
     RequestBudget budget() {
         return budget;
+    }
+
+    Quotas quotas() {
+        return quotas;
     }
 
     Clock clock() {

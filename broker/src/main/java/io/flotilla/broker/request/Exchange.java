@@ -39,6 +39,10 @@ final class Exchange {
         return route;
     }
 
+    short version() {
+        return version;
+    }
+
     boolean isFetch() {
         return route.api() == ApiKey.FETCH;
     }

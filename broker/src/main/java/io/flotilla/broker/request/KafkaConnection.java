@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One connection's conversation. A client's requests take effect in the order it sent them, as in Kafka: each starts when the earlier ones
  * are answered, except that consecutive produces run together, because they reach each partition in order anyway. Responses leave in the
- * same order. Nothing more is read while a request waits for its turn, past a limit, or while the client does not take its responses.
+ * same order. Nothing more is read while a request waits for its turn, past a limit or a quota, or while the client does not take its responses.
  * Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
  */
 final class KafkaConnection implements ConnectionHandler {
@@ -30,6 +30,7 @@ final class KafkaConnection implements ConnectionHandler {
     private final Dispatcher dispatcher;
     private final RequestLimits limits;
     private final LogThrottle logThrottle;
+    private final Throttle throttle;
     private final boolean peer;
     private final String listener;
     private final long id;
@@ -55,6 +56,7 @@ final class KafkaConnection implements ConnectionHandler {
         this.dispatcher = dispatcher;
         this.limits = limits;
         this.logThrottle = dispatcher.table().logThrottle();
+        this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
         this.peer = peer;
         this.listener = listener;
         this.id = dispatcher.nextConnectionId();
@@ -63,16 +65,20 @@ final class KafkaConnection implements ConnectionHandler {
     @Override
     public void opened(Connection connection) {
         this.connection = connection;
+        throttle.opened(connection.loop());
         String remote = connection.remoteAddress();
         this.clientAddress = remote.substring(0, remote.lastIndexOf(':'));
     }
 
     @Override
     public void frame(Connection connection, ByteBuf frame) {
+        throttle.beginWork();
         try {
             receive(frame);
         } catch (MalformedMessageException e) {
             refuse(frame, "a malformed request: " + e.getMessage());
+        } finally {
+            throttle.endWork();
         }
     }
 
@@ -84,6 +90,7 @@ final class KafkaConnection implements ConnectionHandler {
     @Override
     public void closed(Connection connection, Closed why) {
         closed = true;
+        throttle.closed();
         LOG.debug("Connection {} with {} ended: {}", id, clientAddress, why.detail());
         startWaiting();
     }
@@ -135,6 +142,9 @@ final class KafkaConnection implements ConnectionHandler {
 
     /** A fetch also waits until earlier responses have left: its own is large, and a client that reads none could take all memory. */
     private boolean mayStart(Exchange exchange) {
+        if (throttle.isMuted()) {
+            return false;
+        }
         return running == 0
                 ? closed || !exchange.isFetch() || connection.isWritable()
                 : producing && exchange.isProduce();
@@ -145,7 +155,9 @@ final class KafkaConnection implements ConnectionHandler {
         while (!waiting.isEmpty() && mayStart(waiting.element().exchange())) {
             Waiting next = waiting.remove();
             long waitedNanos = dispatcher.clock().nanoTime() - next.exchange().arrivedNanos();
+            throttle.beginWork();
             start(next.exchange(), context(next.header(), waitedNanos), next.request(), next.body());
+            throttle.endWork();
         }
         adjustReading();
     }
@@ -153,6 +165,7 @@ final class KafkaConnection implements ConnectionHandler {
     private void start(Exchange exchange, RequestContext context, ApiMessage request, ByteBuf body) {
         running++;
         producing = exchange.isProduce();
+        throttle.started(context, request, exchange.frameBytes());
         // Not counted while it waits: records behind a long poll would stop all other connections for as long.
         dispatcher.budget().take(exchange.keptBytes());
         if (closed && exchange.isFetch()) {
@@ -177,7 +190,8 @@ final class KafkaConnection implements ConnectionHandler {
 
     private void finish(Exchange exchange, Reply reply, Throwable failure) {
         exchange.answer(
-                failure == null ? reply : new Reply.None(), dispatcher.clock().nanoTime());
+                failure == null ? throttle.answered(exchange, reply) : new Reply.None(),
+                dispatcher.clock().nanoTime());
         bytesInFlight -= exchange.frameBytes();
         if (--running == 0 && !waiting.isEmpty()) {
             // In a turn of its own: this may run inside a partition's commit, which the next request must see
@@ -200,6 +214,7 @@ final class KafkaConnection implements ConnectionHandler {
     }
 
     private void send(Exchange exchange) {
+        throttle.beginWork();
         try {
             ByteBuf response = exchange.encode(connection.allocator());
             if (response != null) {
@@ -212,6 +227,8 @@ final class KafkaConnection implements ConnectionHandler {
         } catch (RuntimeException | OutOfMemoryError e) {
             // Memory outside the heap is bounded, and clients that fetch much may use it up.
             abandon(e);
+        } finally {
+            throttle.endWork();
         }
     }
 
@@ -234,6 +251,7 @@ final class KafkaConnection implements ConnectionHandler {
         boolean exhausted = !peer && dispatcher.budget().exhausted();
         boolean wanted = !exhausted
                 && waiting.isEmpty()
+                && !throttle.isMuted()
                 && inFlight.size() < limits.maxRequests()
                 && bytesInFlight < limits.maxConnectionBytes()
                 && (peer || connection.isWritable());

@@ -1,5 +1,8 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.broker.quota.QuotaEntity;
+import io.flotilla.broker.quota.QuotaKey;
+import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Operation;
@@ -43,6 +46,7 @@ final class RandomChanges {
             case 4 -> config(ConfigResource.BROKER, random.nextBoolean() ? "" : "" + random.nextInt(BROKERS));
             case 8 -> aclChange();
             case 5, 6, 7 -> brokerChange(state);
+            case 15 -> quotaChange();
             default -> topicChange(state);
         };
     }
@@ -75,6 +79,16 @@ final class RandomChanges {
                         .toList())
                 .holdsLevels(random.nextBoolean())
                 .build();
+    }
+
+    private Message quotaChange() {
+        String[] names = {null, QuotaEntity.DEFAULT, "name"};
+        QuotaEntity entity = random.nextInt(3) == 0
+                ? new QuotaEntity(null, null, "10.0.0." + random.nextInt(2))
+                : new QuotaEntity(names[random.nextInt(3)], names[1 + random.nextInt(2)], null);
+        QuotaKey key =
+                QuotaKey.of(entity).get(random.nextInt(QuotaKey.of(entity).size()));
+        return QuotaTable.record(entity, key, random.nextInt(3) == 0 ? null : Double.valueOf(1 + random.nextInt(9)));
     }
 
     private Message topicChange(MetadataState state) {

@@ -48,6 +48,16 @@ public final class RateLimiter {
         return TimeUnit.NANOSECONDS.toMillis(Math.max(0, paidAt - now));
     }
 
+    /** Returns how many milliseconds callers must still pause for the work recorded so far. */
+    public long pauseMs() {
+        return TimeUnit.NANOSECONDS.toMillis(Math.max(0, paidAtNanos.get() - nanoTime.getAsLong()));
+    }
+
+    /** Whether the bucket is as full as a new one. */
+    public boolean isFull() {
+        return nanoTime.getAsLong() - paidAtNanos.get() >= burstNanos;
+    }
+
     /** Whether the bucket holds tokens. For callers that poll instead of pausing; needs a burst greater than zero. */
     public boolean hasCapacity() {
         return paidAtNanos.get() - nanoTime.getAsLong() < 0;

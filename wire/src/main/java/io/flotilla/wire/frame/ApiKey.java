@@ -3,6 +3,7 @@ package io.flotilla.wire.frame;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
+import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
@@ -20,6 +21,7 @@ import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
+import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
@@ -118,6 +120,8 @@ public enum ApiKey {
     ALTER_PARTITION_REASSIGNMENTS(AlterPartitionReassignmentsRequest.API),
     LIST_PARTITION_REASSIGNMENTS(ListPartitionReassignmentsRequest.API),
     OFFSET_DELETE(OffsetDeleteRequest.API),
+    DESCRIBE_CLIENT_QUOTAS(DescribeClientQuotasRequest.API),
+    ALTER_CLIENT_QUOTAS(AlterClientQuotasRequest.API),
     DESCRIBE_USER_SCRAM_CREDENTIALS(DescribeUserScramCredentialsRequest.API),
     ALTER_USER_SCRAM_CREDENTIALS(AlterUserScramCredentialsRequest.API),
     DESCRIBE_QUORUM(DescribeQuorumRequest.API),

@@ -78,6 +78,7 @@ final class RecordGenerator {
         if (top && definition.kind() != Kind.DATA) {
             java.line("@Override").line("public short apiKey() {");
             java.line("return API_KEY;").line("}").line("");
+            throttleTime(struct);
         }
         new CodecGenerator(definition, struct, java).generate();
         equality(struct);
@@ -86,6 +87,15 @@ final class RecordGenerator {
             definition.structs().forEach(nested -> record(nested, false));
         }
         java.line("}").line("");
+    }
+
+    private void throttleTime(Struct struct) {
+        List<String> names = struct.fields().stream().map(Field::name).toList();
+        if (names.contains("throttleTimeMs")) {
+            java.line("@Override").line("public %s withThrottleTimeMs(int throttleTimeMs) {", struct.name());
+            java.line("return new %s(%s);", struct.name(), String.join(", ", names));
+            java.line("}").line("");
+        }
     }
 
     private String documentation(Struct struct, boolean top) {

@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
@@ -18,10 +18,20 @@ import java.util.concurrent.CompletableFuture;
 /** CreatePartitions (KIP-195). All versions mean the same. */
 public final class CreatePartitionsHandler
         extends MetadataLeaderHandler<CreatePartitionsRequest, CreatePartitionsResponse> {
+    private static final short FIRST_VERSION_WITH_QUOTA_ERROR = 3;
+
     private final NewLeaders newLeaders;
 
-    public CreatePartitionsHandler(MetadataLeader leader, NewLeaders newLeaders) {
-        super(ApiKey.CREATE_PARTITIONS, leader, ClusterController::createPartitions);
+    public CreatePartitionsHandler(MetadataLeader leader, NewLeaders newLeaders, Quotas quotas) {
+        super(
+                ApiKey.CREATE_PARTITIONS,
+                leader,
+                (controller, context, request) -> controller.createPartitions(
+                        request,
+                        quotas.mutations(
+                                context.principal(),
+                                context.clientId(),
+                                context.apiVersion() >= FIRST_VERSION_WITH_QUOTA_ERROR)));
         this.newLeaders = newLeaders;
     }
 
@@ -44,7 +54,8 @@ public final class CreatePartitionsHandler
                 CreatePartitionsRequest::topics,
                 Access.right(Operation.ALTER, ResourceType.TOPIC, CreatePartitionsRequest.Topic::name),
                 (request, part) -> new CreatePartitionsRequest(part, request.timeoutMs(), request.validateOnly()),
-                (a, b) -> new CreatePartitionsResponse(0, Access.concat(a.results(), b.results())));
+                (a, b) -> new CreatePartitionsResponse(
+                        Math.max(a.throttleTimeMs(), b.throttleTimeMs()), Access.concat(a.results(), b.results())));
     }
 
     @Override

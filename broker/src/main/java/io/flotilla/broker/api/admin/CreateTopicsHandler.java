@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
@@ -20,10 +20,20 @@ import java.util.stream.Collectors;
 
 /** CreateTopics. v4 lets partitions and replicas default (KIP-464), v5 returns the configuration (KIP-525), v7 the topic id. */
 public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopicsRequest, CreateTopicsResponse> {
+    private static final short FIRST_VERSION_WITH_QUOTA_ERROR = 6;
+
     private final NewLeaders newLeaders;
 
-    public CreateTopicsHandler(MetadataLeader leader, NewLeaders newLeaders) {
-        super(ApiKey.CREATE_TOPICS, leader, ClusterController::createTopics);
+    public CreateTopicsHandler(MetadataLeader leader, NewLeaders newLeaders, Quotas quotas) {
+        super(
+                ApiKey.CREATE_TOPICS,
+                leader,
+                (controller, context, request) -> controller.createTopics(
+                        request,
+                        quotas.mutations(
+                                context.principal(),
+                                context.clientId(),
+                                context.apiVersion() >= FIRST_VERSION_WITH_QUOTA_ERROR)));
         this.newLeaders = newLeaders;
     }
 
@@ -49,7 +59,8 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
                         ? ErrorCode.NONE
                         : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                 (request, part) -> new CreateTopicsRequest(part, request.timeoutMs(), request.validateOnly()),
-                (a, b) -> new CreateTopicsResponse(0, Access.concat(a.topics(), b.topics())));
+                (a, b) -> new CreateTopicsResponse(
+                        Math.max(a.throttleTimeMs(), b.throttleTimeMs()), Access.concat(a.topics(), b.topics())));
     }
 
     @Override

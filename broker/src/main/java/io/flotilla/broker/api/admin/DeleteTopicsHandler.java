@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
@@ -11,20 +11,22 @@ import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** DeleteTopics. Up to v5 by name; v6 by name or id. */
 public final class DeleteTopicsHandler extends MetadataLeaderHandler<DeleteTopicsRequest, DeleteTopicsResponse> {
-    private final MetadataLeader leader;
+    private static final short FIRST_VERSION_WITH_QUOTA_ERROR = 5;
 
-    public DeleteTopicsHandler(MetadataLeader leader) {
-        super(ApiKey.DELETE_TOPICS, leader, ClusterController::deleteTopics);
-        this.leader = leader;
-    }
-
-    @Override
-    public CompletableFuture<DeleteTopicsResponse> handle(RequestContext context, DeleteTopicsRequest request) {
-        return leader.run(controller -> controller.deleteTopics(request, context.permissions()));
+    public DeleteTopicsHandler(MetadataLeader leader, Quotas quotas) {
+        super(
+                ApiKey.DELETE_TOPICS,
+                leader,
+                (controller, context, request) -> controller.deleteTopics(
+                        request,
+                        context.permissions(),
+                        quotas.mutations(
+                                context.principal(),
+                                context.clientId(),
+                                context.apiVersion() >= FIRST_VERSION_WITH_QUOTA_ERROR)));
     }
 
     /** Only the controller knows for certain which topic an id names, so it checks. */

@@ -13,10 +13,19 @@ import java.util.function.BiFunction;
 public abstract class MetadataLeaderHandler<Q extends ApiMessage, R extends ApiMessage> implements Handler<Q, R> {
     private final ApiKey api;
     private final MetadataLeader leader;
-    private final BiFunction<ClusterController, Q, Outcome<R>> command;
+    private final Command<Q, R> command;
+
+    /** A command that depends on who sent the request. Runs on the metadata loop. */
+    public interface Command<Q, R> {
+        Outcome<R> apply(ClusterController controller, RequestContext context, Q request);
+    }
 
     public MetadataLeaderHandler(
             ApiKey api, MetadataLeader leader, BiFunction<ClusterController, Q, Outcome<R>> command) {
+        this(api, leader, (controller, context, request) -> command.apply(controller, request));
+    }
+
+    public MetadataLeaderHandler(ApiKey api, MetadataLeader leader, Command<Q, R> command) {
         this.api = api;
         this.leader = leader;
         this.command = command;
@@ -39,6 +48,6 @@ public abstract class MetadataLeaderHandler<Q extends ApiMessage, R extends ApiM
 
     @Override
     public CompletableFuture<R> handle(RequestContext context, Q request) {
-        return leader.run(controller -> command.apply(controller, request));
+        return leader.run(controller -> command.apply(controller, context, request));
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -35,15 +36,22 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
     private final FetchSessions sessions;
     private final NearestReplica nearest;
     private final int fetchMaxBytes;
+    private final Quotas quotas;
     private final Clock clock;
 
     /** @param fetchMaxBytes {@code fetch.max.bytes}: limit of one response, save that one batch may exceed it */
     public FetchHandler(
-            Partitions partitions, FetchSessions sessions, NearestReplica nearest, int fetchMaxBytes, Clock clock) {
+            Partitions partitions,
+            FetchSessions sessions,
+            NearestReplica nearest,
+            int fetchMaxBytes,
+            Quotas quotas,
+            Clock clock) {
         this.partitions = partitions;
         this.sessions = sessions;
         this.nearest = nearest;
         this.fetchMaxBytes = fetchMaxBytes;
+        this.quotas = quotas;
         this.clock = clock;
     }
 
@@ -62,7 +70,11 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                 sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, context.principal());
         if (found instanceof FetchSessions.Opened.Session opened) {
             List<FetchSession.Wanted> wanted = opened.session().wanted();
-            int maxBytes = Math.max(1, Math.min(request.maxBytes(), fetchMaxBytes)); // one batch is sent in any case
+            // One batch is sent in any case, unless the client is over its quota: then it only learns how long to
+            // pause.
+            int maxBytes = Math.min(
+                    Math.max(1, Math.min(request.maxBytes(), fetchMaxBytes)),
+                    quotas.fetchBytes(context.principal(), context.clientId()));
             Fetch.Limits limits = new Fetch.Limits(
                     Math.min(request.minBytes(), maxBytes),
                     maxBytes,

@@ -21,6 +21,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TestLiveness;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.quota.TestQuotas;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -153,7 +154,7 @@ public final class AdminFixture {
 
     TopicInfo createWithoutLeaders(String name, int partitions, int factor) {
         CreateTopicsResponse response = ask(
-                new CreateTopicsHandler(leader, elected),
+                new CreateTopicsHandler(leader, elected, TestQuotas.NONE),
                 7,
                 CreateTopicsRequest.builder()
                         .topics(List.of(CreateTopicsRequest.Topic.builder()
@@ -197,7 +198,7 @@ public final class AdminFixture {
     public ControllerChannel channel() {
         Map<ApiKey, Handler<?, ?>> handlers = new LinkedHashMap<>();
         for (Handler<?, ?> handler : List.of(
-                new CreateTopicsHandler(leader, elected),
+                new CreateTopicsHandler(leader, elected, TestQuotas.NONE),
                 new RegisterBrokerHandler(leader),
                 new ProducerIdBlockHandler(leader))) {
             handlers.put(handler.api(), handler);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
 import io.flotilla.broker.api.internal.RegisterBrokerHandler;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.quota.TestQuotas;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.raft.quorum.NodeSet;
@@ -41,8 +42,9 @@ class MetadataLeaderHandlersTest {
     @Test
     void anAnswerWaitsForTheCommit() {
         cluster.log.holdCommits = true;
-        CompletableFuture<CreateTopicsResponse> answer =
-                new CreateTopicsHandler(cluster.leader, cluster.elected).handle(cluster.context(7), CREATE);
+        CompletableFuture<CreateTopicsResponse> answer = new CreateTopicsHandler(
+                        cluster.leader, cluster.elected, TestQuotas.NONE)
+                .handle(cluster.context(7), CREATE);
         cluster.loop.run();
         assertThat(answer).isNotDone();
         assertThat(cluster.image().topic("t")).isNull();
@@ -56,7 +58,7 @@ class MetadataLeaderHandlersTest {
     void anAnswerWaitsForTheNewLeaders() {
         NewLeaders newLeaders = new NewLeaders(cluster.view, cluster.loop);
         CompletableFuture<CreateTopicsResponse> answer =
-                new CreateTopicsHandler(cluster.leader, newLeaders).handle(cluster.context(7), CREATE);
+                new CreateTopicsHandler(cluster.leader, newLeaders, TestQuotas.NONE).handle(cluster.context(7), CREATE);
         cluster.loop.run();
         assertThat(answer).isNotDone();
         cluster.leaders.set(new PartitionId(cluster.image().topic("t").id(), 0), 1, 1);
@@ -67,7 +69,7 @@ class MetadataLeaderHandlersTest {
     @Test
     void anAnswerWaitsAMomentForFollowersToBeInSync() {
         CreateTopicsHandler handler =
-                new CreateTopicsHandler(cluster.leader, new NewLeaders(cluster.view, cluster.loop));
+                new CreateTopicsHandler(cluster.leader, new NewLeaders(cluster.view, cluster.loop), TestQuotas.NONE);
         List<CompletableFuture<CreateTopicsResponse>> answers = new ArrayList<>();
         for (String name : List.of("healthy", "slow")) {
             CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
@@ -93,7 +95,7 @@ class MetadataLeaderHandlersTest {
     @Test
     void theLeadersOfManyPartitionsAreNotWaitedFor() {
         NewLeaders newLeaders = new NewLeaders(cluster.view, cluster.loop);
-        CreateTopicsHandler handler = new CreateTopicsHandler(cluster.leader, newLeaders);
+        CreateTopicsHandler handler = new CreateTopicsHandler(cluster.leader, newLeaders, TestQuotas.NONE);
         List<CreateTopicsRequest.Topic> most = new ArrayList<>();
         for (int i = 0; i < NewLeaders.MOST_AWAITED; i++) {
             most.add(CreateTopicsRequest.Topic.builder()
@@ -125,8 +127,9 @@ class MetadataLeaderHandlersTest {
                 .topics(List.of(TOPIC))
                 .timeoutMs(50)
                 .build();
-        CompletableFuture<CreateTopicsResponse> answer =
-                new CreateTopicsHandler(cluster.leader, newLeaders).handle(cluster.context(7), hurried);
+        CompletableFuture<CreateTopicsResponse> answer = new CreateTopicsHandler(
+                        cluster.leader, newLeaders, TestQuotas.NONE)
+                .handle(cluster.context(7), hurried);
         cluster.loop.advance(40);
         assertThat(answer).isNotDone();
         cluster.loop.advance(20);
@@ -136,15 +139,17 @@ class MetadataLeaderHandlersTest {
     @Test
     void whoDoesNotLeadSaysSo() {
         cluster.log.resign();
-        assertThat(failure(new CreateTopicsHandler(cluster.leader, cluster.elected).handle(cluster.context(7), CREATE)))
+        assertThat(failure(new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE)
+                        .handle(cluster.context(7), CREATE)))
                 .isEqualTo(ErrorCode.NOT_CONTROLLER);
     }
 
     @Test
     void whoLosesTheLeadMeanwhileSaysSo() {
         cluster.log.holdCommits = true;
-        CompletableFuture<CreateTopicsResponse> answer =
-                new CreateTopicsHandler(cluster.leader, cluster.elected).handle(cluster.context(7), CREATE);
+        CompletableFuture<CreateTopicsResponse> answer = new CreateTopicsHandler(
+                        cluster.leader, cluster.elected, TestQuotas.NONE)
+                .handle(cluster.context(7), CREATE);
         cluster.loop.run();
         cluster.log.resign();
         assertThat(failure(answer)).isEqualTo(ErrorCode.NOT_CONTROLLER);
@@ -152,10 +157,11 @@ class MetadataLeaderHandlersTest {
 
     @Test
     void anotherLeaderGoesOnWhereThisOneStopped() {
-        cluster.ask(new CreateTopicsHandler(cluster.leader, cluster.elected), 7, CREATE);
+        cluster.ask(new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE), 7, CREATE);
         cluster.log.resign();
         cluster.log.lead();
-        CreateTopicsResponse again = cluster.ask(new CreateTopicsHandler(cluster.leader, cluster.elected), 7, CREATE);
+        CreateTopicsResponse again =
+                cluster.ask(new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE), 7, CREATE);
         assertThat(ErrorCode.of(again.topics().get(0).errorCode())).isEqualTo(ErrorCode.TOPIC_ALREADY_EXISTS);
     }
 
@@ -171,7 +177,7 @@ class MetadataLeaderHandlersTest {
                     .build());
         }
         CreateTopicsResponse response = cluster.ask(
-                new CreateTopicsHandler(cluster.leader, cluster.elected),
+                new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE),
                 7,
                 CreateTopicsRequest.builder().topics(many).build());
         assertThat(response.topics()).hasSize(9_000).allSatisfy(topic -> assertThat(ErrorCode.of(topic.errorCode()))
@@ -181,9 +187,9 @@ class MetadataLeaderHandlersTest {
 
     @Test
     void failuresCanBeSaidInEveryVersion() {
-        check(new CreateTopicsHandler(cluster.leader, cluster.elected), CREATE);
+        check(new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE), CREATE);
         check(
-                new CreatePartitionsHandler(cluster.leader, cluster.elected),
+                new CreatePartitionsHandler(cluster.leader, cluster.elected, TestQuotas.NONE),
                 CreatePartitionsRequest.builder()
                         .topics(List.of(new CreatePartitionsRequest.Topic("t", 2, null)))
                         .build());
@@ -198,7 +204,7 @@ class MetadataLeaderHandlersTest {
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource((byte) 2, "t", List.of())))
                         .build());
         check(
-                new DeleteTopicsHandler(cluster.leader),
+                new DeleteTopicsHandler(cluster.leader, TestQuotas.NONE),
                 DeleteTopicsRequest.builder().topicNames(List.of("t")).build());
         check(new ProducerIdBlockHandler(cluster.leader), new ProducerIdBlockRequest(1));
         check(
@@ -231,7 +237,7 @@ class MetadataLeaderHandlersTest {
     void privateApisAreNotAdvertised() {
         assertThat(new RegisterBrokerHandler(cluster.leader).advertised()).isFalse();
         assertThat(new ProducerIdBlockHandler(cluster.leader).advertised()).isFalse();
-        assertThat(new CreateTopicsHandler(cluster.leader, cluster.elected).advertised())
+        assertThat(new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE).advertised())
                 .isTrue();
     }
 

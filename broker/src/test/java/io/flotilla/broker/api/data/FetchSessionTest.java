@@ -3,6 +3,7 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.quota.TestQuotas;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
@@ -52,6 +53,7 @@ class FetchSessionTest {
                 ofProcess,
                 new NearestReplica(leader, true),
                 MAX_BYTES,
+                TestQuotas.NONE,
                 cluster.loop);
     }
 

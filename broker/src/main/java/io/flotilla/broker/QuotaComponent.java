@@ -1,0 +1,42 @@
+package io.flotilla.broker;
+
+import io.flotilla.broker.api.quota.DescribeClientQuotasHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.QuotaProperties;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.quota.QuotaWindows;
+import io.flotilla.broker.quota.Quotas;
+import io.flotilla.broker.request.Handler;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Client quotas: keeps this broker's {@link Quotas} current and describes them. The controller alters them. */
+@NullMarked
+final class QuotaComponent implements Component {
+    private final BrokerParts parts;
+
+    QuotaComponent(BrokerParts parts) {
+        this.parts = parts;
+        parts.quotas().setMaxConnectionRate(parts.config().get(QuotaProperties.MAX_CONNECTION_RATE));
+    }
+
+    static QuotaWindows windows(BrokerConfig config) {
+        return new QuotaWindows(
+                1000L * config.get(QuotaProperties.WINDOW_SECONDS),
+                1000L
+                        * config.get(QuotaProperties.CONTROLLER_WINDOW_SECONDS)
+                        * config.get(QuotaProperties.CONTROLLER_WINDOWS));
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(parts.upToDate(new DescribeClientQuotasHandler(parts.metadata())));
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        parts.quotas().update(image.quotas());
+        parts.quotas().setMaxConnectionRate(parts.layers(image).value(QuotaProperties.MAX_CONNECTION_RATE));
+    }
+}
