@@ -24,6 +24,7 @@ final class CalmCluster {
     private final SimWorld world = new SimWorld(1, new Trace(false));
     final SimNetwork network = new SimNetwork(world);
     private final SimClient client = new SimClient("client", "10.0.1.1", world, network);
+    private final SimClient operator = new SimClient("operator", "10.0.1.2", world, network);
     private final Metrics metrics = new Metrics();
     private final List<SimBroker> brokers = new ArrayList<>();
 
@@ -137,6 +138,17 @@ final class CalmCluster {
      */
     <R extends ApiMessage, T> CompletableFuture<T> call(
             int broker, ApiMessage request, int version, Class<R> type, Function<R, T> found) {
+        return call(client, broker, request, version, type, found);
+    }
+
+    /** Asks on a connection of its own, so that the request does not wait for earlier ones. */
+    <R extends ApiMessage, T> CompletableFuture<T> callAsOperator(
+            int broker, ApiMessage request, int version, Class<R> type, Function<R, T> found) {
+        return call(operator, broker, request, version, type, found);
+    }
+
+    private static <R extends ApiMessage, T> CompletableFuture<T> call(
+            SimClient client, int broker, ApiMessage request, int version, Class<R> type, Function<R, T> found) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         client.after(
                 0,

@@ -1,0 +1,410 @@
+package io.flotilla.broker.txn;
+
+import static io.flotilla.wire.frame.ErrorCode.CONCURRENT_TRANSACTIONS;
+import static io.flotilla.wire.frame.ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+import static io.flotilla.wire.frame.ErrorCode.INVALID_TRANSACTION_TIMEOUT;
+import static io.flotilla.wire.frame.ErrorCode.INVALID_TXN_STATE;
+import static io.flotilla.wire.frame.ErrorCode.NONE;
+import static io.flotilla.wire.frame.ErrorCode.PRODUCER_FENCED;
+import static io.flotilla.wire.frame.ErrorCode.TRANSACTION_ABORTABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.coordinator.MachineHost;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestPartition;
+import io.flotilla.broker.metrics.Counter;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.TransactionOutcomesRequest;
+import io.flotilla.wire.record.TransactionMarker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The coordinator's decisions, on a log in memory. */
+class TransactionMachineTest {
+    private static final String ID = "tx";
+    private static final int TIMEOUT_MS = 5_000;
+    private static final int EXPIRATION_MS = 100_000;
+    private static final short LAST_EPOCH = Short.MAX_VALUE - 1;
+    private static final TxnPartition A = new TxnPartition("a", 0);
+    private static final TxnPartition B = new TxnPartition("b", 0);
+
+    private final TestLoop loop = new TestLoop();
+    private final Metrics metrics = new Metrics();
+    private final Counter decisions = metrics.counter("decisions", "Commits and aborts");
+    private final List<Sent> sent = new ArrayList<>();
+    private TransactionRules rules = TransactionRules.TRANSACTIONS;
+    private boolean holdMarkers;
+    private long nextId = 100;
+    private MachineHost<TransactionMachine> host;
+    private TestPartition log;
+
+    private record Sent(TransactionMarker marker, List<TxnPartition> partitions, CompletableFuture<Void> written) {}
+
+    @BeforeEach
+    void lead() {
+        host = newHost();
+        log = new TestPartition(loop, host);
+        log.lead();
+    }
+
+    @Test
+    void markersLeaveOnlyOnceTheDecisionIsCommitted() {
+        ProducerEpoch producer = begin(true);
+        log.holdCommits = true;
+        CompletableFuture<TxnResult> commit = submit(machine -> machine.end(ID, producer, true, true));
+        assertThat(sent).isEmpty();
+        assertThat(commit).isNotDone();
+
+        holdMarkers = true;
+        log.commit();
+        assertThat(commit).isCompletedWithValue(TxnResult.ok(next(producer)));
+        assertThat(sent).extracting(Sent::marker).containsExactly(new TransactionMarker(100, (short) 1, true, 1));
+    }
+
+    @Test
+    void theNextCoordinatorSendsTheMarkersAgainWithItsTerm() {
+        ProducerEpoch producer = begin(false);
+        holdMarkers = true;
+        end(producer, true, false);
+        failOver();
+
+        assertThat(sent.get(0).written()).isCancelled();
+        assertThat(sent.get(1).marker()).isEqualTo(new TransactionMarker(100, (short) 0, true, 2));
+        assertThat(sent.get(1).partitions()).containsExactly(A);
+        writeMarkers();
+        assertThat(state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theNextTransactionWaitsForTheMarkersAndSharesTheirBatch(boolean v2) {
+        ProducerEpoch first = begin(v2);
+        holdMarkers = true;
+        ProducerEpoch second = end(first, true, v2).producer();
+        CompletableFuture<TxnResult> add = submit(machine -> machine.addPartitions(ID, second, List.of(B), v2));
+        assertThat(add).isNotDone();
+
+        int batches = log.batchCount();
+        writeMarkers();
+        assertThat(add).isCompletedWithValue(TxnResult.ok(second));
+        assertThat(log.batchCount()).isEqualTo(batches + 1);
+        assertThat(current().partitions()).containsExactly(B);
+    }
+
+    @Test
+    void aRequestDoesNotWaitForEverForMarkers() {
+        ProducerEpoch producer = begin(false);
+        holdMarkers = true;
+        end(producer, true, false);
+        CompletableFuture<TxnResult> add = submit(machine -> machine.addPartitions(ID, producer, List.of(B), false));
+        loop.advance(4_000);
+        assertThat(add).isCompletedWithValue(TxnResult.failed(CONCURRENT_TRANSACTIONS));
+
+        writeMarkers();
+        assertThat(state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+    }
+
+    /** KAFKA-17754. */
+    @Test
+    void aDelayedEndTxnCannotEndTheNextTransaction() {
+        ProducerEpoch first = begin(true);
+        ProducerEpoch second = end(first, true, true).producer();
+        add(second, B, true);
+
+        assertThat(end(first, true, true).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(end(first, false, true).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(state()).isEqualTo(TransactionState.ONGOING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "empty,     -1, false, PRODUCER_FENCED,   0",
+        "empty,     -1, true,  PRODUCER_FENCED,   0",
+        "empty,      0, false, NONE,              1",
+        "empty,      0, true,  INVALID_TXN_STATE, 0",
+        "aborted,   -1, false, NONE,              0",
+        "aborted,   -1, true,  INVALID_TXN_STATE, 0",
+        "aborted,    0, false, NONE,              1",
+        "aborted,    0, true,  INVALID_TXN_STATE, 0",
+        "committed, -1, false, INVALID_TXN_STATE, 0",
+        "committed, -1, true,  NONE,              0",
+        "committed,  0, false, NONE,              1",
+        "committed,  0, true,  INVALID_TXN_STATE, 0",
+        "committed,  1, true,  PRODUCER_FENCED,   0"
+    })
+    void endTxnWithoutATransactionInV2(String before, int epochOffset, boolean commit, ErrorCode error, int raised) {
+        ProducerEpoch first = begin(true);
+        ProducerEpoch now = end(first, before.equals("committed"), true).producer();
+        if (before.equals("empty")) {
+            now = init(now).producer();
+        }
+        TxnResult result = end(new ProducerEpoch(now.id(), (short) (now.epoch() + epochOffset)), commit, true);
+
+        assertThat(result.error()).isEqualTo(error);
+        assertThat((int) current().epoch()).isEqualTo(now.epoch() + raised);
+        assertThat(result.producer()).isEqualTo(error == NONE ? current().producer() : ProducerEpoch.NONE);
+    }
+
+    /** Flink commits with the id and epoch of its checkpoint, without InitProducerId, perhaps twice (RP#7975). */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoredProducerCommitsAndMayRepeatThat(boolean v2) {
+        ProducerEpoch saved = begin(v2);
+        failOver();
+        holdMarkers = true;
+        TxnResult first = end(saved, true, v2);
+        assertThat(first.error()).isEqualTo(NONE);
+        assertThat(end(saved, true, v2)).as("while prepared").isEqualTo(first);
+        writeMarkers();
+        failOver();
+
+        int batches = log.batchCount();
+        assertThat(end(saved, true, v2)).isEqualTo(first);
+        assertThat(end(saved, false, v2).error()).isEqualTo(INVALID_TXN_STATE);
+        assertThat(log.batchCount()).isEqualTo(batches);
+
+        ProducerEpoch wroteNothing = init(ProducerEpoch.NONE).producer();
+        assertThat(end(wroteNothing, true, v2).error()).isEqualTo(INVALID_TXN_STATE);
+    }
+
+    /** KAFKA-18660. */
+    @Test
+    void theLastEpochRollsOverToANewProducerIdThatRetriesAlsoGet() {
+        rules = TransactionRules.startingAtEpoch(32_760);
+        failOver();
+        ProducerEpoch producer = begin(true);
+        while (producer.epoch() < LAST_EPOCH) {
+            producer = end(producer, true, true).producer();
+            add(producer, A, true);
+        }
+        holdMarkers = true;
+        TxnResult rolled = end(producer, true, true);
+        assertThat(rolled).isEqualTo(TxnResult.ok(new ProducerEpoch(101, (short) 0)));
+        assertThat(lastSent().marker().producerId()).isEqualTo(100);
+        assertThat(lastSent().marker().producerEpoch()).isEqualTo(Short.MAX_VALUE);
+
+        failOver();
+        assertThat(end(producer, true, true)).isEqualTo(rolled);
+        writeMarkers();
+        failOver();
+        assertThat(end(producer, true, true)).isEqualTo(rolled);
+        assertThat(outcome(producer, A)).isEqualTo(TransactionOutcome.COMMIT);
+        assertThat(add(producer, A, true)).isEqualTo(PRODUCER_FENCED);
+        assertThat(add(rolled.producer(), A, true)).isEqualTo(NONE);
+    }
+
+    /** KAFKA-19367, KAFKA-20090. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFenceAtTheLastEpochRollsOverToo(boolean byTimeout) {
+        rules = TransactionRules.startingAtEpoch(LAST_EPOCH);
+        failOver();
+        ProducerEpoch old = begin(true);
+        if (byTimeout) {
+            loop.advance(2 * TIMEOUT_MS);
+        }
+        ProducerEpoch next = byTimeout
+                ? end(old, false, true).producer()
+                : init(ProducerEpoch.NONE).producer();
+
+        assertThat(sent)
+                .extracting(Sent::marker)
+                .containsExactly(new TransactionMarker(100, Short.MAX_VALUE, false, 2));
+        assertThat(next).isEqualTo(new ProducerEpoch(101, (short) (byTimeout ? 0 : 1)));
+        assertThat(add(next, A, true)).isEqualTo(NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, LAST_EPOCH})
+    void aRecoveringProducerMayRepeatItsRequestAtTheNextCoordinator(int epoch) {
+        rules = TransactionRules.startingAtEpoch(epoch);
+        failOver();
+        ProducerEpoch old = init(ProducerEpoch.NONE).producer();
+        TxnResult bumped = init(old);
+        assertThat(bumped.producer()).isEqualTo(epoch == 0 ? next(old) : new ProducerEpoch(101, (short) 0));
+        failOver();
+        assertThat(init(old)).isEqualTo(bumped);
+
+        init(ProducerEpoch.NONE);
+        assertThat(init(bumped.producer()).error()).isEqualTo(PRODUCER_FENCED);
+    }
+
+    @Test
+    void aNewProducerAbortsTheOpenTransactionAndFencesTheOldOne() {
+        ProducerEpoch old = begin(false);
+        holdMarkers = true;
+        CompletableFuture<TxnResult> init = submit(machine -> machine.initProducer(ID, TIMEOUT_MS, ProducerEpoch.NONE));
+        assertThat(lastSent().marker()).isEqualTo(new TransactionMarker(100, (short) 1, false, 1));
+        assertThat(init).isNotDone();
+        assertThat(end(old, true, false).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(end(old, false, true).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(init(old).error()).isEqualTo(PRODUCER_FENCED);
+
+        writeMarkers();
+        assertThat(init).isCompletedWithValue(TxnResult.ok(new ProducerEpoch(100, (short) 2)));
+    }
+
+    @Test
+    void aTransactionTimesOutAndItsIdleIdExpires() {
+        ProducerEpoch producer = begin(false);
+        loop.advance(TIMEOUT_MS);
+        assertThat(state()).isEqualTo(TransactionState.ONGOING);
+        loop.advance(1_000);
+        assertThat(state()).isEqualTo(TransactionState.COMPLETE_ABORT);
+        assertThat(end(producer, true, false).error()).isEqualTo(PRODUCER_FENCED);
+
+        loop.advance(EXPIRATION_MS - 1);
+        assertThat(current()).isNotNull();
+        loop.advance(10_000);
+        failOver();
+        assertThat(current()).isNull();
+    }
+
+    @Test
+    void anIdWhoseMarkersAreMissingNeverExpires() {
+        holdMarkers = true;
+        end(begin(true), true, true);
+        loop.advance(3 * EXPIRATION_MS);
+        assertThat(state()).isEqualTo(TransactionState.PREPARE_COMMIT);
+    }
+
+    @Test
+    void badRequestsChangeNothing() {
+        ProducerEpoch stale = init(ProducerEpoch.NONE).producer();
+        ProducerEpoch producer = begin(false);
+        ProducerEpoch stranger = new ProducerEpoch(7, (short) 1);
+        int batches = log.batchCount();
+
+        for (int timeoutMs : new int[] {0, 60_001}) {
+            assertThat(ask(machine -> machine.initProducer(ID, timeoutMs, ProducerEpoch.NONE))
+                            .error())
+                    .isEqualTo(INVALID_TRANSACTION_TIMEOUT);
+        }
+        assertThat(init(stale).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(add(stale, B, false)).isEqualTo(PRODUCER_FENCED);
+        assertThat(add(stranger, B, false)).isEqualTo(INVALID_PRODUCER_ID_MAPPING);
+        assertThat(ask(machine -> machine.end("other", producer, true, false)).error())
+                .isEqualTo(INVALID_PRODUCER_ID_MAPPING);
+        List<ErrorCode> verified = ask(machine -> machine.verifyPartitions(ID, producer, List.of(A, B)));
+        assertThat(verified).containsExactly(NONE, TRANSACTION_ABORTABLE);
+        assertThat(log.batchCount()).isEqualTo(batches);
+    }
+
+    @Test
+    void aDeposedCoordinatorNeitherVerifiesNorFences() {
+        ProducerEpoch producer = begin(false);
+        log.depose();
+        assertThat(submit(machine -> machine.verifyPartitions(ID, producer, List.of(A))))
+                .isCompletedExceptionally();
+        assertThat(submit(machine -> machine.addPartitions(ID, next(producer), List.of(A), true)))
+                .isCompletedExceptionally();
+    }
+
+    @Test
+    void aHangingTransactionCommitsOnlyIfItWasPartOfTheLastCommit() {
+        ProducerEpoch producer = begin(false);
+        assertThat(outcome(producer, A)).isEqualTo(TransactionOutcome.IN_PROGRESS);
+        assertThat(outcome(producer, B)).isEqualTo(TransactionOutcome.ABORT);
+        assertThat(outcome(new ProducerEpoch(7, (short) 0), A)).isEqualTo(TransactionOutcome.UNKNOWN);
+
+        end(producer, true, false);
+        failOver();
+        assertThat(outcome(producer, A)).isEqualTo(TransactionOutcome.COMMIT);
+        assertThat(outcome(producer, B)).isEqualTo(TransactionOutcome.ABORT);
+    }
+
+    private MachineHost<TransactionMachine> newHost() {
+        TransactionServices services = new TransactionServices(
+                new TransactionSettings(60_000, 1_000, EXPIRATION_MS, 10_000),
+                rules,
+                loop,
+                () -> CompletableFuture.completedFuture(OptionalLong.of(nextId++)),
+                (marker, version, partitions) -> {
+                    CompletableFuture<Void> written =
+                            holdMarkers ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
+                    sent.add(new Sent(marker, partitions, written));
+                    return written;
+                },
+                decisions,
+                decisions);
+        return new MachineHost<>(
+                "test-0", (term, timers, maxBatchBytes) -> new TransactionMachine(0, term, timers, services), loop);
+    }
+
+    private void failOver() {
+        log.resign();
+        host = newHost();
+        log = log.inherit(host);
+        log.lead();
+    }
+
+    private Sent lastSent() {
+        return sent.get(sent.size() - 1);
+    }
+
+    private void writeMarkers() {
+        lastSent().written().complete(null);
+        loop.run();
+    }
+
+    /** Starts a new producer with a transaction in partition A. */
+    private ProducerEpoch begin(boolean v2) {
+        ProducerEpoch producer = init(ProducerEpoch.NONE).producer();
+        assertThat(add(producer, A, v2)).isEqualTo(NONE);
+        return producer;
+    }
+
+    private TxnResult init(ProducerEpoch client) {
+        return ask(machine -> machine.initProducer(ID, TIMEOUT_MS, client));
+    }
+
+    private ErrorCode add(ProducerEpoch client, TxnPartition partition, boolean v2) {
+        return ask(machine -> machine.addPartitions(ID, client, List.of(partition), v2))
+                .error();
+    }
+
+    private TxnResult end(ProducerEpoch client, boolean commit, boolean v2) {
+        return ask(machine -> machine.end(ID, client, commit, v2));
+    }
+
+    private TransactionOutcome outcome(ProducerEpoch writer, TxnPartition partition) {
+        TransactionOutcomesRequest.Transaction open = new TransactionOutcomesRequest.Transaction(
+                writer.id(), writer.epoch(), partition.topic(), partition.index());
+        return TransactionOutcome.of(
+                ask(machine -> machine.outcomes(List.of(open))).outcomes().get(0));
+    }
+
+    private Transaction current() {
+        return ask(machine -> Outcome.read(machine.find(ID)));
+    }
+
+    private TransactionState state() {
+        return current().state();
+    }
+
+    private static ProducerEpoch next(ProducerEpoch producer) {
+        return new ProducerEpoch(producer.id(), (short) (producer.epoch() + 1));
+    }
+
+    private <R> R ask(Function<TransactionMachine, Outcome<R>> command) {
+        CompletableFuture<R> answer = submit(command);
+        assertThat(answer).isCompleted();
+        return answer.join();
+    }
+
+    private <R> CompletableFuture<R> submit(Function<TransactionMachine, Outcome<R>> command) {
+        CompletableFuture<R> answer = host.submit(command);
+        loop.advance(0);
+        return answer;
+    }
+}

@@ -1,0 +1,303 @@
+package io.flotilla.sim;
+
+import static io.flotilla.sim.ScriptedProducer.COORDINATOR;
+import static io.flotilla.sim.ScriptedProducer.TOPIC;
+import static io.flotilla.wire.frame.ErrorCode.COORDINATOR_NOT_AVAILABLE;
+import static io.flotilla.wire.frame.ErrorCode.ILLEGAL_GENERATION;
+import static io.flotilla.wire.frame.ErrorCode.INVALID_PRODUCER_EPOCH;
+import static io.flotilla.wire.frame.ErrorCode.INVALID_REGULAR_EXPRESSION;
+import static io.flotilla.wire.frame.ErrorCode.INVALID_REQUEST;
+import static io.flotilla.wire.frame.ErrorCode.INVALID_TXN_STATE;
+import static io.flotilla.wire.frame.ErrorCode.NONE;
+import static io.flotilla.wire.frame.ErrorCode.NOT_ENOUGH_REPLICAS;
+import static io.flotilla.wire.frame.ErrorCode.OPERATION_NOT_ATTEMPTED;
+import static io.flotilla.wire.frame.ErrorCode.PRODUCER_FENCED;
+import static io.flotilla.wire.frame.ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+import static io.flotilla.wire.frame.ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+import static io.flotilla.wire.frame.ErrorCode.TRANSACTION_ABORTABLE;
+import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_MEMBER_ID;
+import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+import static io.flotilla.wire.frame.ErrorCode.UNSTABLE_OFFSET_COMMIT;
+import static io.flotilla.wire.frame.ErrorCode.UNSUPPORTED_VERSION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeTransactionsResponse;
+import io.flotilla.wire.message.FindCoordinatorRequest;
+import io.flotilla.wire.message.FindCoordinatorResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.JoinGroupRequest;
+import io.flotilla.wire.message.JoinGroupResponse;
+import io.flotilla.wire.message.ListTransactionsRequest;
+import io.flotilla.wire.message.ListTransactionsResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions across brokers, request by request. */
+class TransactionRequestsTest {
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private static final int CHECK_MS = 1_000;
+
+    private CalmCluster cluster = new CalmCluster(Map.of(
+            "transaction.state.log.num.partitions",
+            "2",
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms",
+            String.valueOf(CHECK_MS)));
+    private ScriptedProducer producer = new ScriptedProducer(cluster);
+
+    private void start(int brokers, Integer... replicas) {
+        cluster.start(brokers);
+        cluster.runUntil(() -> cluster.image(brokers).features().areHighest());
+        producer.createTopics(replicas);
+        assertThat(producer.init()).isEqualTo(NONE);
+    }
+
+    @Test
+    void batchesQueueBehindTheFirstAndTheNextTransactionNeedsNoRetry() {
+        start(3, 3, 2, 1);
+        for (boolean commit : new boolean[] {true, false, true}) {
+            List<CompletableFuture<ErrorCode>> batches = IntStream.range(0, 3)
+                    .mapToObj(sequence -> producer.produce(3, 12, sequence))
+                    .toList();
+            assertThat(batches)
+                    .allSatisfy(batch -> assertThat(cluster.await(batch)).isEqualTo(NONE));
+            assertThat(producer.end(5, commit)).isEqualTo(NONE);
+        }
+        cluster.runUntil(() -> replica(3, TOPIC).lastStableOffset() == 12);
+        assertThat(aborted(3)).containsExactly(4L);
+    }
+
+    @Test
+    void offsetsArePendingUntilTheMarkerAlsoAcrossARestart() {
+        start(3, 3);
+        assertThat(cluster.await(producer.commitOffset(5, 10))).isEqualTo(NONE);
+        cluster.broker(2).kill();
+        cluster.broker(2).start();
+        cluster.run(3_000);
+        assertThat(producer.fetchOffset(true).errorCode()).isEqualTo(UNSTABLE_OFFSET_COMMIT.code());
+        assertThat(producer.fetchOffset(false).committedOffset()).isEqualTo(-1);
+
+        assertThat(producer.end(5, true)).isEqualTo(NONE);
+        assertThat(cluster.await(producer.commitOffset(5, 20))).isEqualTo(NONE);
+        assertThat(cluster.await(producer.commitOffset(5, 30, 4, "gone"))).isEqualTo(UNKNOWN_MEMBER_ID);
+        assertThat(producer.end(5, false)).isEqualTo(NONE);
+        cluster.run(100);
+        assertThat(producer.fetchOffset(true).committedOffset()).isEqualTo(10);
+
+        cluster.broker(2).kill();
+        cluster.broker(2).start();
+        cluster.run(3_000);
+        assertThat(producer.fetchOffset(true).committedOffset()).isEqualTo(10);
+    }
+
+    /** KAFKA-14884, KAFKA-15449. */
+    @ParameterizedTest
+    @ValueSource(strings = {TOPIC, "__consumer_offsets"})
+    void aWriteWhoseVerificationIsOvertakenByAMarkerOpensNoTransaction(String topic) {
+        start(3, 2);
+        assertThat(producer.addOffsets()).isEqualTo(NONE);
+        assertThat(producer.addPartitions(3, TOPIC)).containsExactly(NONE);
+        cluster.network.block(SimBroker.host(COORDINATOR), SimBroker.host(2));
+        CompletableFuture<ErrorCode> late =
+                topic.equals(TOPIC) ? producer.produce(2, 11, 0) : producer.commitOffset(4, 10);
+        cluster.run(100);
+        assertThat(producer.writeAbortMarker(2, topic)).isEqualTo(NONE);
+        assertThat(late).isNotDone();
+
+        cluster.network.unblockAll();
+        assertThat(cluster.await(late)).isEqualTo(INVALID_TXN_STATE);
+        assertThat(replica(2, topic).logEndOffset()).as("only the marker").isEqualTo(1);
+    }
+
+    @Test
+    void aFencedOffsetCommitDoesNotReloadTheGroupCoordinator() {
+        start(3, 3);
+        assertThat(cluster.await(producer.commitOffset(5, 10))).isEqualTo(NONE);
+        assertThat(producer.end(5, true)).isEqualTo(NONE);
+        // Until its generation is stable, a member exists only in the coordinator's memory.
+        JoinGroupRequest.Builder join = JoinGroupRequest.builder()
+                .groupId(ScriptedProducer.GROUP)
+                .sessionTimeoutMs(30_000)
+                .rebalanceTimeoutMs(30_000)
+                .protocolType("consumer")
+                .protocols(List.of(new JoinGroupRequest.Protocol("range", new byte[0])));
+        JoinGroupResponse member = producer.ask(2, join.build(), 3, JoinGroupResponse.class);
+
+        producer.epoch--;
+        assertThat(cluster.await(producer.commitOffset(5, 20))).isEqualTo(INVALID_PRODUCER_EPOCH);
+        assertThat(producer.writeAbortMarker(2, "__consumer_offsets")).isEqualTo(INVALID_PRODUCER_EPOCH);
+        producer.epoch++;
+        assertThat(cluster.await(producer.commitOffset(5, 20, member.generationId() + 1, member.memberId())))
+                .isEqualTo(ILLEGAL_GENERATION);
+        assertThat(cluster.await(producer.commitOffset(5, 20, member.generationId(), member.memberId())))
+                .isEqualTo(NONE);
+    }
+
+    /** KAFKA-16386. */
+    @Test
+    void eachVersionGetsErrorsThatItKnows() {
+        start(3, 3);
+        assertThat(cluster.await(producer.produce(3, 10, 0))).isEqualTo(INVALID_TXN_STATE);
+        assertThat(cluster.await(producer.produce(3, 11, 0))).isEqualTo(TRANSACTION_ABORTABLE);
+        assertThat(cluster.await(producer.commitOffset(3, 1))).isEqualTo(INVALID_TXN_STATE);
+        assertThat(cluster.await(producer.commitOffset(4, 1))).isEqualTo(TRANSACTION_ABORTABLE);
+        assertThat(producer.addPartitions(3, TOPIC, "missing", "__consumer_offsets"))
+                .containsExactly(OPERATION_NOT_ATTEMPTED, UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED);
+        assertThat(producer.describe().transactionState()).isEqualTo("Empty");
+
+        assertThat(producer.init()).isEqualTo(NONE);
+        producer.epoch--;
+        assertThat(producer.addPartitions(1, TOPIC)).containsExactly(INVALID_PRODUCER_EPOCH);
+        assertThat(producer.addPartitions(2, TOPIC)).containsExactly(PRODUCER_FENCED);
+        assertThat(producer.end(1, true)).isEqualTo(INVALID_PRODUCER_EPOCH);
+        assertThat(producer.end(2, true)).isEqualTo(PRODUCER_FENCED);
+        assertThat(cluster.await(producer.produce(3, 12, 0))).isEqualTo(INVALID_PRODUCER_EPOCH);
+
+        cluster.broker(COORDINATOR).kill();
+        assertThat(cluster.await(producer.produce(3, 7, 0))).isEqualTo(NOT_ENOUGH_REPLICAS);
+        assertThat(cluster.await(producer.commitOffset(1, 1))).isEqualTo(COORDINATOR_NOT_AVAILABLE);
+        assertThat(replica(3, TOPIC).logEndOffset()).isZero();
+    }
+
+    /** KAFKA-5202. */
+    @Test
+    void theMarkerForADeletedTopicCountsAsWritten() {
+        start(3, 3);
+        assertThat(cluster.await(producer.produce(3, 12, 0))).isEqualTo(NONE);
+        producer.deleteTopic(TOPIC);
+        assertThat(producer.end(5, true)).isEqualTo(NONE);
+        cluster.run(1_000);
+        assertThat(producer.describe().transactionState()).isEqualTo("CompleteCommit");
+    }
+
+    @Test
+    void markersFollowThePartitionToItsNextLeader() {
+        start(3, 3, 2, 1);
+        assertThat(cluster.await(producer.produce(3, 12, 0))).isEqualTo(NONE);
+        cluster.broker(3).losePower();
+        assertThat(producer.end(5, true)).isEqualTo(NONE);
+        cluster.runUntil(() -> replica(2, TOPIC).lastStableOffset() == 2);
+        assertThat(aborted(2)).isEmpty();
+    }
+
+    @Test
+    void transactionsAreListedByFilter() {
+        start(3, 3);
+        assertThat(cluster.await(producer.produce(3, 12, 0))).isEqualTo(NONE);
+        assertThat(producer.describe().topics())
+                .containsExactly(new DescribeTransactionsResponse.Topic(TOPIC, List.of(0)));
+        cluster.run(100);
+
+        ListTransactionsResponse found =
+                list(new ListTransactionsRequest(List.of("Ongoing", "Odd"), List.of(producer.id), 50, "t[a-z]{1,3}"));
+        assertThat(found.transactionStates())
+                .containsExactly(new ListTransactionsResponse.Transaction("tx", producer.id, "Ongoing"));
+        assertThat(found.unknownStateFilters()).containsExactly("Odd");
+        assertThat(List.of(
+                        new ListTransactionsRequest(List.of("Empty"), List.of(), -1, null),
+                        new ListTransactionsRequest(List.of(), List.of(producer.id + 1), -1, null),
+                        new ListTransactionsRequest(List.of(), List.of(), 60_000, null),
+                        new ListTransactionsRequest(List.of(), List.of(), -1, "t")))
+                .allSatisfy(
+                        request -> assertThat(list(request).transactionStates()).isEmpty());
+        for (String pattern : List.of("(", "((a{1000}){1000}){1000}")) {
+            assertThat(list(new ListTransactionsRequest(List.of(), List.of(), -1, pattern))
+                            .errorCode())
+                    .isEqualTo(INVALID_REGULAR_EXPRESSION.code());
+        }
+    }
+
+    @Test
+    void aLeaderAbortsATransactionOnlyOnceNoCoordinatorKnowsIt() {
+        start(3, 3);
+        assertThat(cluster.await(producer.produce(3, 12, 0))).isEqualTo(NONE);
+        cluster.run(3 * CHECK_MS);
+        cluster.broker(COORDINATOR).losePower();
+        cluster.run(8 * CHECK_MS);
+        cluster.broker(COORDINATOR).start();
+        cluster.run(3 * CHECK_MS);
+        assertThat(replica(3, TOPIC).lastStableOffset()).isZero();
+
+        producer.deleteTopic("__transaction_state");
+        cluster.runUntil(() -> replica(3, TOPIC).lastStableOffset() == 2);
+        assertThat(aborted(3)).containsExactly(0L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderRewritesTheMarkerThatAnUnsafeRecoveryLost(boolean commit) {
+        start(6, 4, 5, 6);
+        assertThat(cluster.await(producer.produce(4, 12, 0))).isEqualTo(NONE);
+        cluster.run(500);
+        cluster.broker(6).losePower();
+        assertThat(producer.end(5, commit)).isEqualTo(NONE);
+        cluster.run(500);
+        assertThat(producer.describe().transactionState()).startsWith("Complete");
+        cluster.broker(4).losePower();
+        cluster.broker(5).losePower();
+        cluster.broker(6).start();
+        cluster.run(10_000);
+
+        Replica survivor = replica(6, TOPIC);
+        assertThat(survivor.logEndOffset()).isEqualTo(1);
+        ForceReplicaRequest force = new ForceReplicaRequest(
+                survivor.id().topicId(), 0, survivor.term(), survivor.log().lastIndex());
+        assertThat(producer.ask(6, force, 0, ForceReplicaResponse.class).errorMessage())
+                .isNull();
+        cluster.runUntil(() -> replica(6, TOPIC).lastStableOffset() == 2);
+        assertThat(aborted(6)).hasSize(commit ? 0 : 1);
+    }
+
+    @Test
+    void formatVersion1RefusesTransactionsAndWritesNothing() {
+        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", "false"));
+        producer = new ScriptedProducer(cluster);
+        cluster.start(3);
+        FindCoordinatorRequest find =
+                FindCoordinatorRequest.builder().keyType((byte) 1).key("tx").build();
+        FindCoordinatorResponse refused = producer.ask(3, find, 3, FindCoordinatorResponse.class);
+        assertThat(refused.errorCode()).isEqualTo(INVALID_REQUEST.code());
+        assertThat(refused.errorMessage()).contains("flotilla.version=2");
+        assertThat(producer.ask(3, find, 2, FindCoordinatorResponse.class).errorCode())
+                .as("the only error on which librdkafka gives up")
+                .isEqualTo(TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+
+        producer.createTopics(2);
+        assertThat(producer.init()).isEqualTo(UNSUPPORTED_VERSION);
+        assertThat(cluster.await(producer.produce(2, 12, 0))).isEqualTo(UNSUPPORTED_VERSION);
+        assertThat(cluster.await(producer.commitOffset(5, 1))).isEqualTo(UNSUPPORTED_VERSION);
+        assertThat(producer.writeAbortMarker(2, TOPIC)).isEqualTo(UNSUPPORTED_VERSION);
+        assertThat(List.of(replica(1, "__transaction_state"), replica(2, "__consumer_offsets"), replica(2, TOPIC)))
+                .allSatisfy(replica -> assertThat(replica.logEndOffset()).isZero());
+    }
+
+    private ListTransactionsResponse list(ListTransactionsRequest request) {
+        return producer.ask(COORDINATOR, request, 2, ListTransactionsResponse.class);
+    }
+
+    private Replica replica(int broker, String topic) {
+        return cluster.broker(broker)
+                .broker()
+                .replicas()
+                .get(new PartitionId(cluster.image(broker).topic(topic).id(), 0));
+    }
+
+    /** Returns the first offsets of the topic's aborted transactions. */
+    private List<Long> aborted(int broker) {
+        return replica(broker, TOPIC).log().abortedTransactions(0, Long.MAX_VALUE).stream()
+                .map(AbortedTransaction::firstOffset)
+                .toList();
+    }
+}
