@@ -17,6 +17,7 @@ import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.broker.replica.HandOver;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
+import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import java.io.IOException;
@@ -307,6 +308,10 @@ public final class Broker {
     /** The cluster as this broker knows it. Any thread. */
     public MetadataImage image() {
         return parts.metadata().image();
+    }
+
+    HandlerTable handlers() {
+        return parts.handlers();
     }
 
     private long deadline() {

@@ -126,7 +126,10 @@ class WallsTest {
             .resideInAnyPackage("io.flotilla.broker.env..", "io.flotilla.broker.metrics..")
             .should()
             .onlyDependOnClassesThat(not(resideInAPackage("io.flotilla.broker.."))
-                    .or(resideInAnyPackage("io.flotilla.broker.env..", "io.flotilla.broker.metrics..")));
+                    .or(resideInAnyPackage(
+                            "io.flotilla.broker.env..",
+                            "io.flotilla.broker.metrics..",
+                            "io.flotilla.broker.security")));
 
     @ArchTest
     static final ArchRule theNetworkKnowsNoBrokerLogic = classes()

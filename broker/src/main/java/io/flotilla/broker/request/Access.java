@@ -134,6 +134,17 @@ public final class Access<Q extends ApiMessage, R extends ApiMessage> {
                 permissions.check(operation, type, name.apply(subject)) ? ErrorCode.NONE : type.denial();
     }
 
+    /**
+     * Checks a right from within a handler.
+     *
+     * @throws ApiException with the resource type's authorization error, if the sender lacks the right
+     */
+    public static void demand(RequestContext context, Operation operation, ResourceType type, String name) {
+        if (!context.permissions().check(operation, type, name)) {
+            throw new ApiException(type.denial(), type.denial().message());
+        }
+    }
+
     /** Returns the elements of two lists, for merging responses. */
     public static <T> List<T> concat(List<T> first, List<T> second) {
         List<T> all = new ArrayList<>(first);

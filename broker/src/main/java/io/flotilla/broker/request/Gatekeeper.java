@@ -65,7 +65,7 @@ public final class Gatekeeper {
     private <Q extends ApiMessage, R extends ApiMessage> CompletableFuture<R> run(
             Handler<Q, R> handler, RequestContext context, Q request) {
         CompletableFuture<R> answer = handler.attempt(context, request);
-        if (!audits || handler.api() == ApiKey.PRODUCE || handler.api() == ApiKey.FETCH) {
+        if (!audits || isRoutine(handler.api(), context.principal())) {
             return answer;
         }
         return answer.whenComplete((response, thrown) -> {
@@ -75,6 +75,11 @@ public final class Gatekeeper {
                 audit.record(new AuditEvent.Changed(context.caller(handler.api()), change));
             }
         });
+    }
+
+    /** The data path, and what brokers do by themselves: a client's request that causes it is recorded instead. */
+    private static boolean isRoutine(ApiKey api, Principal principal) {
+        return api == ApiKey.PRODUCE || api == ApiKey.FETCH || principal.equals(Principal.BROKER);
     }
 
     private static <Q extends ApiMessage, R extends ApiMessage> R failure(

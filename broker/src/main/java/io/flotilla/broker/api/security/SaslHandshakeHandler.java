@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.security;
 
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -23,6 +24,11 @@ public final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest,
     @Override
     public CompletableFuture<SaslHandshakeResponse> handle(RequestContext context, SaslHandshakeRequest request) {
         throw new ApiException(ErrorCode.ILLEGAL_SASL_STATE, "there is no authentication on this listener");
+    }
+
+    @Override
+    public Access<SaslHandshakeRequest, SaslHandshakeResponse> access() {
+        return Access.open();
     }
 
     @Override

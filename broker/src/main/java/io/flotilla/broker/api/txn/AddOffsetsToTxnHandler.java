@@ -1,8 +1,11 @@
 package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TxnPartition;
@@ -45,6 +48,14 @@ public final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequ
     private TxnPartition offsetsOf(String groupId) {
         return new TxnPartition(
                 GroupCoordinators.TOPIC, groups.partitionFor(groupId).partition());
+    }
+
+    @Override
+    public Access<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> access() {
+        return Access.both(
+                Access.resource(
+                        Operation.WRITE, ResourceType.TRANSACTIONAL_ID, AddOffsetsToTxnRequest::transactionalId),
+                Access.resource(Operation.READ, ResourceType.GROUP, AddOffsetsToTxnRequest::groupId));
     }
 
     @Override

@@ -4,8 +4,11 @@ import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TxnPartition;
@@ -54,9 +57,20 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
     @Override
     public CompletableFuture<AddPartitionsToTxnResponse> handle(
             RequestContext context, AddPartitionsToTxnRequest request) {
+        if (context.apiVersion() >= FROM_BROKERS_SINCE) {
+            Access.demand(context, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+        } else {
+            Access.demand(context, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.v3AndBelowTransactionalId());
+        }
         return PartitionCalls.gather(transactions(context, request), transaction -> run(context, transaction)
                         .thenApply(errors -> result(context, transaction, errors)))
                 .thenApply(results -> response(context, results).build());
+    }
+
+    /** The rights depend on the version: later ones are for brokers. */
+    @Override
+    public Access<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> access() {
+        return Access.checkedByHandler();
     }
 
     @Override
@@ -78,7 +92,10 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
         MetadataImage image = metadata.image();
         List<TxnPartition> partitions = partitions(transaction);
         List<ErrorCode> problems = partitions.stream()
-                .map(each -> problem(each, image, fromBroker))
+                .map(each ->
+                        fromBroker || context.permissions().check(Operation.WRITE, ResourceType.TOPIC, each.topic())
+                                ? problem(each, image, fromBroker)
+                                : ErrorCode.TOPIC_AUTHORIZATION_FAILED)
                 .toList();
         if (partitions.isEmpty() || problems.stream().anyMatch(error -> error != ErrorCode.OPERATION_NOT_ATTEMPTED)) {
             return CompletableFuture.completedFuture(problems);

@@ -2,8 +2,12 @@ package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.Transaction;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TxnPartition;
@@ -38,11 +42,21 @@ public final class DescribeTransactionsHandler
                         request.transactionalIds(),
                         id -> coordinators.run(
                                 id,
-                                machine -> Outcome.read(describe(id, machine.find(id))),
+                                machine -> Outcome.read(describe(id, machine.find(id), context.permissions())),
                                 error -> failed(id, error)))
                 .thenApply(states -> DescribeTransactionsResponse.builder()
                         .transactionStates(states)
                         .build());
+    }
+
+    @Override
+    public Access<DescribeTransactionsRequest, DescribeTransactionsResponse> access() {
+        return Access.each(
+                DescribeTransactionsRequest::transactionalIds,
+                Access.right(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id -> id),
+                (request, part) -> new DescribeTransactionsRequest(part),
+                (a, b) -> new DescribeTransactionsResponse(
+                        0, Access.concat(a.transactionStates(), b.transactionStates())));
     }
 
     @Override
@@ -55,11 +69,16 @@ public final class DescribeTransactionsHandler
                 .build();
     }
 
-    private static DescribeTransactionsResponse.Transaction describe(String id, @Nullable Transaction transaction) {
+    private static DescribeTransactionsResponse.Transaction describe(
+            String id, @Nullable Transaction transaction, Permissions permissions) {
         if (transaction == null) {
             return failed(id, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
         }
-        List<TxnPartition> partitions = transaction.state().isInProgress() ? transaction.partitions() : List.of();
+        List<TxnPartition> partitions = transaction.state().isInProgress()
+                ? transaction.partitions().stream()
+                        .filter(partition -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, partition.topic()))
+                        .toList()
+                : List.of();
         return DescribeTransactionsResponse.Transaction.builder()
                 .transactionalId(id)
                 .transactionState(transaction.state().title())

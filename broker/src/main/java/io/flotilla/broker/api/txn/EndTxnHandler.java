@@ -1,7 +1,10 @@
 package io.flotilla.broker.api.txn;
 
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.wire.frame.ApiKey;
@@ -40,6 +43,11 @@ public final class EndTxnHandler implements Handler<EndTxnRequest, EndTxnRespons
                         .producerId(result.producer().id())
                         .producerEpoch(result.producer().epoch())
                         .build());
+    }
+
+    @Override
+    public Access<EndTxnRequest, EndTxnResponse> access() {
+        return Access.resource(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, EndTxnRequest::transactionalId);
     }
 
     @Override

@@ -5,9 +5,12 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.Transaction;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TransactionState;
@@ -57,12 +60,18 @@ public final class ListTransactionsHandler implements Handler<ListTransactionsRe
                         || producers.contains(transaction.producerId()))
                 && (states.isEmpty() || states.contains(transaction.state().title()))
                 && (request.durationFilter() < 0 || now - transaction.startedMs() > request.durationFilter())
+                && context.permissions().has(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)
                 && ids.test(id);
         return coordinators
                 .readAll(machine -> machine.list(filter))
                 .handle((found, failure) -> failure == null
                         ? response(found, states)
                         : error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    @Override
+    public Access<ListTransactionsRequest, ListTransactionsResponse> access() {
+        return Access.checkedByHandler();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -37,6 +39,11 @@ public final class TransactionOutcomesHandler
         return coordinators
                 .outcomes(request)
                 .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    @Override
+    public Access<TransactionOutcomesRequest, TransactionOutcomesResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
     }
 
     @Override

@@ -9,9 +9,12 @@ import io.flotilla.broker.group.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionVerifier;
 import io.flotilla.broker.txn.TxnPartition;
@@ -70,6 +73,30 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
                 .exceptionally(failure -> null)
                 .thenCompose(nothing -> commit(context, request, metadata.image()))
                 .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    @Override
+    public Access<TxnOffsetCommitRequest, TxnOffsetCommitResponse> access() {
+        return Access.both(
+                Access.both(
+                        Access.resource(
+                                Operation.WRITE,
+                                ResourceType.TRANSACTIONAL_ID,
+                                TxnOffsetCommitRequest::transactionalId),
+                        Access.resource(Operation.READ, ResourceType.GROUP, TxnOffsetCommitRequest::groupId)),
+                Access.each(
+                        TxnOffsetCommitRequest::topics,
+                        Access.right(Operation.READ, ResourceType.TOPIC, TxnOffsetCommitRequest.Topic::name),
+                        (request, part) -> new TxnOffsetCommitRequest(
+                                request.transactionalId(),
+                                request.groupId(),
+                                request.producerId(),
+                                request.producerEpoch(),
+                                request.generationId(),
+                                request.memberId(),
+                                request.groupInstanceId(),
+                                part),
+                        (a, b) -> new TxnOffsetCommitResponse(0, Access.concat(a.topics(), b.topics()))));
     }
 
     @Override

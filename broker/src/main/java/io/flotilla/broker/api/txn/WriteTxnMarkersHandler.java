@@ -2,8 +2,11 @@ package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.txn.TransactionGate;
 import io.flotilla.broker.txn.TxnPartition;
 import io.flotilla.broker.txn.partition.MarkerWriter;
@@ -55,6 +58,29 @@ public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequ
         }
         return PartitionCalls.gather(writes, Function.identity())
                 .thenApply(errors -> response(request, errors.iterator()::next));
+    }
+
+    @Override
+    public Access<WriteTxnMarkersRequest, WriteTxnMarkersResponse> access() {
+        return Access.require((permissions, request) ->
+                permissions.hasOnCluster(Operation.ALTER) || permissions.checkCluster(Operation.CLUSTER_ACTION)
+                        ? ErrorCode.NONE
+                        : ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    }
+
+    @Override
+    public List<Change> changes(WriteTxnMarkersRequest request, WriteTxnMarkersResponse response) {
+        List<Change> changes = new ArrayList<>();
+        for (int i = 0; i < request.markers().size(); i++) {
+            WriteTxnMarkersRequest.Marker marker = request.markers().get(i);
+            String what = (marker.transactionResult() ? "commit" : "abort") + " for producer " + marker.producerId();
+            response.markers().get(i).topics().forEach(topic -> topic.partitions()
+                    .forEach(partition -> changes.add(Change.ofTopic(
+                            topic.name(),
+                            what + " in partition " + partition.partitionIndex(),
+                            partition.errorCode()))));
+        }
+        return changes;
     }
 
     @Override

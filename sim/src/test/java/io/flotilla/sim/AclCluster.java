@@ -1,0 +1,205 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.config.AuthorizerProperties;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.CreateAclsRequest;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.FindCoordinatorRequest;
+import io.flotilla.wire.message.FindCoordinatorResponse;
+import io.flotilla.wire.message.OffsetCommitRequest;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Three simulated brokers with ACLs. All clients are anonymous, so ACLs tell them apart by their addresses. */
+final class AclCluster {
+    static final String TOPIC = "orders";
+
+    /** An operation on all resources of a type. */
+    record Right(Operation operation, ResourceType type) {}
+
+    static final List<Right> EVERYTHING = Stream.of(
+                    ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER, ResourceType.TRANSACTIONAL_ID)
+            .map(type -> new Right(Operation.ALL, type))
+            .toList();
+
+    final CalmCluster calm;
+    final SimClient admin;
+    private int clients;
+
+    AclCluster(Map<String, String> overrides) {
+        Map<String, String> properties = new TreeMap<>(overrides);
+        properties.put("authorizer.class.name", AuthorizerProperties.STANDARD);
+        // Lets the administrator create the first ACLs, which then cover all resources.
+        properties.put("allow.everyone.if.no.acl.found", "true");
+        properties.put("offsets.topic.num.partitions", "1");
+        properties.put("transaction.state.log.num.partitions", "1");
+        calm = new CalmCluster(properties);
+        calm.start(3);
+        admin = newClient();
+        calm.runUntil(() -> calm.image(1).features().formatVersion() >= 2);
+        create(EVERYTHING.stream().map(right -> creation(admin, right, true)).toList());
+    }
+
+    /** Returns a client with these ACLs. */
+    SimClient client(List<Right> allowed, List<Right> denied) {
+        SimClient client = newClient();
+        create(Stream.concat(
+                        allowed.stream().map(right -> creation(client, right, true)),
+                        denied.stream().map(right -> creation(client, right, false)))
+                .toList());
+        return client;
+    }
+
+    /** A client's name is its address. */
+    private SimClient newClient() {
+        String host = "10.1." + clients / 200 + "." + (1 + clients++ % 200);
+        return new SimClient(host, host, calm.network.world(), calm.network);
+    }
+
+    static CreateAclsRequest.Creation creation(SimClient client, Right right, boolean allows) {
+        return creation(client, right, right.type() == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : "*", allows);
+    }
+
+    static CreateAclsRequest.Creation creation(SimClient client, Right right, String resource, boolean allows) {
+        return new CreateAclsRequest.Creation(
+                right.type().code(),
+                resource,
+                (byte) 3,
+                "User:ANONYMOUS",
+                client.name(),
+                right.operation().code(),
+                (byte) (allows ? 3 : 2));
+    }
+
+    /** Creates ACLs and waits until all running brokers have them. */
+    void create(List<CreateAclsRequest.Creation> creations) {
+        assertThat(errors(ask(admin, new CreateAclsRequest(creations)))).isEmpty();
+        awaitImages();
+    }
+
+    /** Returns a topic, which this creates if it is missing. */
+    TopicInfo topic(String name) {
+        if (calm.image(follower()).topic(name) == null) {
+            assertThat(errors(ask(
+                            admin,
+                            CreateTopicsRequest.builder()
+                                    .topics(List.of(CreateTopicsRequest.Topic.builder()
+                                            .name(name)
+                                            .numPartitions(1)
+                                            .replicationFactor((short) 3)
+                                            .build()))
+                                    .build())))
+                    .isEmpty();
+            awaitImages();
+        }
+        return calm.image(follower()).topic(name);
+    }
+
+    /** Commits an offset, which creates the group; returns its coordinator. */
+    int commit(String group, TopicInfo topic) {
+        FindCoordinatorRequest find =
+                FindCoordinatorRequest.builder().coordinatorKeys(List.of(group)).build();
+        calm.runUntil(() -> errors(ask(admin, find)).isEmpty());
+        int coordinator = ask(admin, find, FindCoordinatorResponse.class)
+                .coordinators()
+                .get(0)
+                .nodeId();
+        OffsetCommitRequest commit = OffsetCommitRequest.builder()
+                .groupId(group)
+                .topics(List.of(OffsetCommitRequest.Topic.builder()
+                        .topicId(topic.id())
+                        .partitions(
+                                List.of(OffsetCommitRequest.Partition.builder().build()))
+                        .build()))
+                .build();
+        calm.runUntil(() -> errors(ask(admin, coordinator, commit)).isEmpty());
+        return coordinator;
+    }
+
+    void awaitImages() {
+        long offset = running().mapToLong(id -> calm.image(id).offset()).max().orElseThrow();
+        calm.runUntil(() -> running().allMatch(id -> calm.image(id).offset() >= offset));
+    }
+
+    int metadataLeader() {
+        return running()
+                .filter(id -> calm.broker(id).broker().replicas().metadata().isLeading())
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** A broker that must forward requests for the metadata leader. */
+    int follower() {
+        return running().filter(id -> id != metadataLeader()).findFirst().orElseThrow();
+    }
+
+    private Stream<Integer> running() {
+        return Stream.of(1, 2, 3).filter(id -> calm.broker(id).isRunning());
+    }
+
+    <R extends ApiMessage> R ask(SimClient client, ApiMessage request, Class<R> type) {
+        return type.cast(ask(client, request));
+    }
+
+    ApiMessage ask(SimClient client, ApiMessage request) {
+        return ask(client, follower(), request);
+    }
+
+    ApiMessage ask(SimClient client, int broker, ApiMessage request) {
+        return ask(
+                client,
+                broker,
+                request,
+                ApiKey.of(request.apiKey()).orElseThrow().highestVersion());
+    }
+
+    /** Returns the response, or null if the broker closed the connection. */
+    ApiMessage ask(SimClient client, int broker, ApiMessage request, int version) {
+        CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+        client.after(
+                0, () -> client.call(broker, request, (short) version, ApiMessage.class, 20_000, answer::complete));
+        return calm.await(answer);
+    }
+
+    /** Returns the errors anywhere in a response. */
+    static Set<ErrorCode> errors(Object part) {
+        assertThat(part).as("a response").isNotNull();
+        Set<ErrorCode> errors = new TreeSet<>();
+        if (part instanceof List<?> list) {
+            list.forEach(item -> errors.addAll(errors(item)));
+        } else if (part.getClass().isRecord()) {
+            for (RecordComponent component : part.getClass().getRecordComponents()) {
+                Object value = read(component, part);
+                if (component.getName().equals("errorCode")
+                        || component.getName().equals("partitionErrorCode")) {
+                    errors.add(ErrorCode.of((Short) value));
+                } else if (value != null) {
+                    errors.addAll(errors(value));
+                }
+            }
+        }
+        errors.remove(ErrorCode.NONE);
+        return errors;
+    }
+
+    private static Object read(RecordComponent component, Object record) {
+        try {
+            return component.getAccessor().invoke(record);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.flotilla.sim;
+
+import static io.flotilla.sim.AclCluster.EVERYTHING;
+import static io.flotilla.sim.AclCluster.errors;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.sim.AclCluster.Right;
+import io.flotilla.sim.RequiredRights.Row;
+import io.flotilla.sim.RequiredRights.Target;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiVersionsRequest;
+import io.flotilla.wire.message.ApiVersionsResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every version of every API against each right that it needs, through whole brokers. */
+class AuthorizationMatrixTest {
+    /** They need no right, or list only what the sender may describe, which {@link AclsTest} checks. */
+    private static final Set<ApiKey> NEVER_DENIED = Set.of(
+            ApiKey.API_VERSIONS,
+            ApiKey.SASL_HANDSHAKE,
+            ApiKey.SASL_AUTHENTICATE,
+            ApiKey.DESCRIBE_CLUSTER,
+            ApiKey.LIST_GROUPS,
+            ApiKey.LIST_TRANSACTIONS);
+
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private static final Map<List<List<Right>>, SimClient> CLIENTS = new HashMap<>();
+    private static AclCluster cluster;
+    private static int coordinator;
+
+    @BeforeAll
+    static void start() {
+        cluster = new AclCluster(Map.of());
+        coordinator = cluster.commit(RequiredRights.KEPT_GROUP, cluster.topic("kept"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.flotilla.sim.RequiredRights#all")
+    void eachRightIsNeededAndTogetherTheySuffice(Row row) {
+        Target topic =
+                new Target(AclCluster.TOPIC, cluster.topic(AclCluster.TOPIC).id());
+        for (Right missing : row.rights()) {
+            SimClient client = client(EVERYTHING, Access.concat(row.alternatives(), List.of(missing)));
+            for (int version : row.versions()) {
+                assertThat(ask(client, row, topic, version))
+                        .as("v%d without %s", version, missing)
+                        .containsExactly(missing.type().denial());
+            }
+        }
+        for (List<Right> enough : Stream.concat(
+                        Stream.of(row.rights()), row.alternatives().stream().map(List::of))
+                .toList()) {
+            for (int version : row.versions()) {
+                assertThat(ask(client(enough, List.of()), row, topic, version))
+                        .as("v%d with %s", version, enough)
+                        .noneMatch(error -> error.name().endsWith("AUTHORIZATION_FAILED")
+                                || error == ErrorCode.UNKNOWN_SERVER_ERROR);
+            }
+        }
+        cluster.awaitImages();
+    }
+
+    @Test
+    void noErrorTellsWhetherATopicExists() {
+        UUID id = cluster.topic(AclCluster.TOPIC).id();
+        SimClient client = client(
+                List.of(RequiredRights.group(Operation.ALL), RequiredRights.transaction(Operation.ALL)), List.of());
+        for (Row row : RequiredRights.all()) {
+            if (row.rights().stream().anyMatch(right -> right.type() == ResourceType.TOPIC)) {
+                for (int version : row.versions()) {
+                    assertThat(ask(client, row, new Target("absent", id), version))
+                            .as("%s v%d", row, version)
+                            .isEqualTo(ask(client, row, new Target(AclCluster.TOPIC, id), version))
+                            .containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+                }
+            }
+        }
+        assertThat(cluster.calm.image(cluster.metadataLeader()).topic("absent")).isNull();
+    }
+
+    @Test
+    void theMatrixCoversEveryApiThatAClientCanCall() {
+        Set<ApiKey> covered = new TreeSet<>(NEVER_DENIED);
+        RequiredRights.all().forEach(row -> covered.add(row.api()));
+        ApiVersionsResponse announced = cluster.ask(
+                client(List.of(), List.of()), new ApiVersionsRequest("test", "1"), ApiVersionsResponse.class);
+        assertThat(covered)
+                .containsAll(announced.apiKeys().stream()
+                        .map(api -> ApiKey.of(api.apiKey()).orElseThrow())
+                        .toList());
+    }
+
+    private static Set<ErrorCode> ask(SimClient client, Row row, Target topic, int version) {
+        boolean ofGroup = row.rights().stream().anyMatch(right -> right.type() == ResourceType.GROUP);
+        return errors(cluster.ask(
+                client,
+                ofGroup ? coordinator : cluster.follower(),
+                row.request().apply(topic, version),
+                version));
+    }
+
+    private static SimClient client(List<Right> allowed, List<Right> denied) {
+        return CLIENTS.computeIfAbsent(List.of(allowed, denied), key -> cluster.client(allowed, denied));
+    }
+}
