@@ -8,6 +8,8 @@ request
   nodeId       int32         # the caller's
   incarnation  int64         # of the caller's process: another one after each start
   calledId     int32         # whom the caller means to reach
+  nonce        uuid  tag 0   # random: the caller has a shared secret, and asks for a challenge
+  proof        bytes tag 1   # the caller's answer to the challenge
 
 response
   errorCode     int16
@@ -15,6 +17,8 @@ response
   nodeId        int32        # the answering broker's
   incarnation   int64
   highestFormat int16  = 1 tag 0   # the highest format version that the answering broker reads
+  challenge     uuid  tag 1        # random: the caller is not accepted yet, and must call again with a proof
+  proof         bytes tag 2        # the answering broker's, once the caller's was valid
 
 # Opaque bytes, one-way: there is no response.
 api 32001 PeerFrame versions 0 flexible 0+

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ListenerConfig;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.peer.PeerLinks;
 import io.flotilla.broker.request.Dispatcher;
@@ -13,7 +14,10 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,15 +38,24 @@ final class BoundListeners {
      *
      * @throws IOException if one cannot be bound; the others are closed then
      */
-    static BoundListeners bind(BrokerConfig config, Network network, Dispatcher dispatcher, PeerLinks peers)
+    static BoundListeners bind(
+            BrokerConfig config,
+            Network network,
+            Dispatcher dispatcher,
+            PeerLinks peers,
+            Function<ListenerConfig, @Nullable ListenerSecurity> securityOf)
             throws IOException {
         BoundListeners bound =
                 new BoundListeners(config.listeners().interBroker().name());
         int maxRequestBytes = config.get(BrokerProperties.SOCKET_REQUEST_MAX_BYTES);
         try {
             for (ListenerConfig listener : config.listeners().all()) {
-                Network.Listener socket = network.listen(
-                        socketAddress(listener.bind()), maxRequestBytes, () -> handler(listener, dispatcher, peers));
+                InetSocketAddress address = socketAddress(listener.bind());
+                Supplier<ConnectionHandler> handlers = () -> handler(listener, dispatcher, peers);
+                ListenerSecurity security = securityOf.apply(listener);
+                Network.Listener socket = security == null
+                        ? network.listen(address, maxRequestBytes, handlers)
+                        : network.listen(address, maxRequestBytes, security, handlers);
                 bound.byName.put(listener.name(), socket);
                 LOG.info(
                         "Broker {} listens on {} ({}, {})",

@@ -20,6 +20,7 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -232,9 +233,12 @@ public final class Broker {
 
     private SortedMap<Integer, InetSocketAddress> addresses(MetadataImage image) {
         SortedMap<Integer, InetSocketAddress> addresses = new TreeMap<>();
-        image.brokers()
-                .forEach((id, broker) ->
-                        addresses.put(id, InetSocketAddress.createUnresolved(broker.host(), broker.port())));
+        image.brokers().forEach((id, broker) -> {
+            // The listener of the same name has the same protocol, also while brokers move to another one.
+            HostPort alike = broker.address(config.listeners().interBroker().name());
+            HostPort address = alike != null ? alike : new HostPort(broker.host(), broker.port());
+            addresses.put(id, InetSocketAddress.createUnresolved(address.host(), address.port()));
+        });
         // What is configured for brokers alone goes before what they tell clients: those may come from another network.
         config.voters()
                 .forEach((id, address) ->

@@ -42,6 +42,7 @@ final class AclCluster {
     AclCluster(Map<String, String> overrides) {
         Map<String, String> properties = new TreeMap<>(overrides);
         properties.put("authorizer.class.name", AuthorizerProperties.STANDARD);
+        properties.put("inter.broker.secret", "known-to-the-brokers-only");
         // Lets the administrator create the first ACLs, which then cover all resources.
         properties.put("allow.everyone.if.no.acl.found", "true");
         properties.put("offsets.topic.num.partitions", "1");

@@ -301,6 +301,8 @@ class AclsTest {
         CalmCluster held = new CalmCluster(Map.of(
                 "authorizer.class.name",
                 AuthorizerProperties.STANDARD,
+                "inter.broker.secret",
+                "known-to-the-brokers-only",
                 "super.users",
                 "User:ANONYMOUS",
                 "feature.auto.upgrade.enable",

@@ -20,7 +20,7 @@ public final class ListenerProperties {
     public static final Property<List<Endpoint>> LISTENERS = Property.parsed(
                     "listeners", ValueType.LIST, ENDPOINTS, ListenerProperties::endpoints)
             .byDefault("PLAINTEXT://127.0.0.1:9092")
-            .doc("Where this broker accepts connections. Loopback by default, because there is no authentication yet;"
+            .doc("Where this broker accepts connections. Loopback by default, because PLAINTEXT lets anyone in;"
                     + " an empty host means all interfaces.");
 
     public static final Property<List<Endpoint>> ADVERTISED_LISTENERS = Property.parsed(
@@ -37,8 +37,7 @@ public final class ListenerProperties {
                     ListenerProperties::protocols)
             .byDefault("PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL")
             .emptyIsUnset()
-            .doc(
-                    "The security protocol of each listener name. A listener that uses any protocol but PLAINTEXT is refused.");
+            .doc("The security protocol of each listener name.");
 
     public static final Property<String> INTER_BROKER_LISTENER = Property.parsed(
                     "inter.broker.listener.name", ValueType.STRING, "a listener name", ListenerProperties::name)
@@ -47,10 +46,25 @@ public final class ListenerProperties {
                     "The listener at which other brokers reach this one, unless `controller.quorum.voters` gives its address."
                             + " Unset: the listener named PLAINTEXT, or else the first that is not a controller listener.");
 
+    public static final Property<SecurityProtocol> INTER_BROKER_PROTOCOL = Property.parsed(
+                    "security.inter.broker.protocol",
+                    ValueType.STRING,
+                    "PLAINTEXT or SSL or SASL_PLAINTEXT or SASL_SSL",
+                    ListenerProperties::protocol)
+            .emptyIsUnset()
+            .doc("Chooses the inter-broker listener by its protocol instead of its name.");
+
+    public static final Property<List<String>> ADDITIONAL_LISTENERS = Property.parsed(
+                    "inter.broker.additional.listener.names",
+                    ValueType.LIST,
+                    "listener names",
+                    ListenerProperties::names)
+            .emptyIsUnset()
+            .doc(
+                    "Further listeners that accept other brokers, while a cluster moves to another inter-broker listener.");
+
     public static final Property<List<String>> CONTROLLER_LISTENERS = Property.parsed(
-                    "controller.listener.names", ValueType.LIST, "listener names", text -> items(text).stream()
-                            .map(ListenerProperties::name)
-                            .toList())
+                    "controller.listener.names", ValueType.LIST, "listener names", ListenerProperties::names)
             .emptyIsUnset()
             .doc("Listeners that accept only other brokers. `controller.quorum.voters` usually names their addresses.");
 
@@ -122,6 +136,10 @@ public final class ListenerProperties {
     /** Older versions of Kafka skip an empty item, so their files may end a list with a comma. */
     private static List<String> items(String text) {
         return Parsers.items(text.replaceFirst(",$", ""));
+    }
+
+    private static List<String> names(String text) {
+        return items(text).stream().map(ListenerProperties::name).toList();
     }
 
     /** Kafka compares listener names without regard to case. */

@@ -2,10 +2,12 @@ package io.flotilla.broker.config;
 
 import static io.flotilla.broker.config.BrokerProperties.NODE_ID;
 import static io.flotilla.broker.config.BrokerProperties.VOTERS;
+import static io.flotilla.broker.config.ListenerProperties.ADDITIONAL_LISTENERS;
 import static io.flotilla.broker.config.ListenerProperties.ADVERTISED_LISTENERS;
 import static io.flotilla.broker.config.ListenerProperties.BOOTSTRAP_SERVERS;
 import static io.flotilla.broker.config.ListenerProperties.CONTROLLER_LISTENERS;
 import static io.flotilla.broker.config.ListenerProperties.INTER_BROKER_LISTENER;
+import static io.flotilla.broker.config.ListenerProperties.INTER_BROKER_PROTOCOL;
 import static io.flotilla.broker.config.ListenerProperties.LISTENERS;
 import static io.flotilla.broker.config.ListenerProperties.PROTOCOL_MAP;
 
@@ -29,6 +31,7 @@ final class ListenerResolver {
     private final List<Endpoint> bound;
     private final List<Endpoint> advertised;
     private final List<String> controllerNames;
+    private final List<String> additionalNames;
     /** This broker's address in controller.quorum.voters; null if it is not named there. */
     private final @Nullable HostPort voterAddress;
 
@@ -37,6 +40,7 @@ final class ListenerResolver {
         this.bound = draft.get(LISTENERS);
         this.advertised = draft.isSet(ADVERTISED_LISTENERS) ? draft.get(ADVERTISED_LISTENERS) : List.of();
         this.controllerNames = draft.isSet(CONTROLLER_LISTENERS) ? draft.get(CONTROLLER_LISTENERS) : List.of();
+        this.additionalNames = draft.isSet(ADDITIONAL_LISTENERS) ? draft.get(ADDITIONAL_LISTENERS) : List.of();
         this.voterAddress = draft.isSet(VOTERS) ? draft.get(VOTERS).get(draft.get(NODE_ID)) : null;
     }
 
@@ -51,19 +55,34 @@ final class ListenerResolver {
         checkPorts();
         List<ListenerConfig> all =
                 bound.stream().map(endpoint -> listener(endpoint, interBroker)).toList();
-        Listeners listeners = new Listeners(
-                all,
-                all.stream()
-                        .filter(listener -> listener.name().equals(interBroker))
-                        .findFirst()
-                        .orElseThrow());
+        ListenerConfig forBrokers = named(all, interBroker).orElseThrow();
+        ListenerSettings toVoters = toVoters(all, forBrokers);
+        Listeners listeners = new Listeners(all, forBrokers, toVoters, PeerProperties.resolve(draft, all, toVoters));
         checkVoters(listeners);
         checkPrefixes();
-        all.stream()
-                .filter(listener -> listener.protocol() == SecurityProtocol.SSL)
-                .forEach(listener -> draft.problem(
-                        LISTENERS, "listener " + listener.name() + " uses SSL, but TLS is not supported yet"));
+        listeners.withTls().forEach(listener -> TlsProperties.check(draft, listener));
         return listeners;
+    }
+
+    /** Voters listen alike, so a voter dials the others as they dial it. As in Kafka, the rest use the first controller listener. */
+    private ListenerSettings toVoters(List<ListenerConfig> all, ListenerConfig interBroker) {
+        HostPort own = voterAddress;
+        if (own != null) {
+            return all.stream()
+                    .filter(listener -> mayBe(own, listener))
+                    .findFirst()
+                    .orElse(interBroker)
+                    .settings();
+        }
+        if (controllerNames.isEmpty()) {
+            return interBroker.settings();
+        }
+        String name = controllerNames.get(0);
+        return named(all, name).map(ListenerConfig::settings).orElseGet(() -> settings(name));
+    }
+
+    private static Optional<ListenerConfig> named(List<ListenerConfig> all, String name) {
+        return all.stream().filter(listener -> listener.name().equals(name)).findFirst();
     }
 
     private Optional<String> interBrokerName() {
@@ -75,6 +94,14 @@ final class ListenerResolver {
             draft.problem(LISTENERS, "has only controller listeners; every broker needs one for clients too");
             return Optional.empty();
         }
+        if (draft.isSet(INTER_BROKER_PROTOCOL)) {
+            SecurityProtocol wanted = draft.get(INTER_BROKER_PROTOCOL);
+            names = names.stream().filter(name -> protocol(name) == wanted).toList();
+            if (names.isEmpty()) {
+                draft.problem(INTER_BROKER_PROTOCOL, "no listener uses " + wanted + "; listeners is " + bound);
+                return Optional.empty();
+            }
+        }
         if (!draft.isSet(INTER_BROKER_LISTENER)) {
             return Optional.of(names.contains(DEFAULT_NAME) ? DEFAULT_NAME : names.get(0));
         }
@@ -83,6 +110,7 @@ final class ListenerResolver {
             draft.problem(
                     INTER_BROKER_LISTENER,
                     name + (controllerNames.contains(name) ? " is a controller listener" : " is not in listeners")
+                            + (draft.isSet(INTER_BROKER_PROTOCOL) ? " with " + INTER_BROKER_PROTOCOL : "")
                             + "; must be " + String.join(" or ", names));
             return Optional.empty();
         }
@@ -96,6 +124,7 @@ final class ListenerResolver {
         HostPort address = controller ? find(advertised, name).orElse(bind) : advertisedToClients(endpoint);
         boolean servesBrokers = controller
                 || name.equals(interBroker)
+                || additionalNames.contains(name)
                 || (voterAddress != null && reaches(voterAddress, bind, address));
         ListenerSettings settings = settings(name);
         return new ListenerConfig(name, settings.protocol(), bind, address, !controller, servesBrokers, settings);
@@ -149,9 +178,11 @@ final class ListenerResolver {
                 draft.problem(ADVERTISED_LISTENERS, endpoint.listener() + " is not in listeners, " + bound);
             }
         }
-        // A broker that does not vote binds no controller listener, but Kafka would connect with that listener's
-        // protocol.
-        controllerNames.stream().filter(name -> find(bound, name).isEmpty()).forEach(this::protocol);
+        for (String name : additionalNames) {
+            if (find(bound, name).isEmpty()) {
+                draft.problem(ADDITIONAL_LISTENERS, name + " is not in listeners, " + bound);
+            }
+        }
     }
 
     /** A security setting under a misspelled prefix would leave its listener less protected than the user believes. */

@@ -135,6 +135,7 @@ public final class TlsProperties {
         exclusive(draft, listener, TRUSTSTORE_CERTIFICATES, TRUSTSTORE_LOCATION);
         if (listener.get(KEYSTORE_LOCATION) == null && listener.get(KEYSTORE_CHAIN) == null) {
             draft.problem(
+                    ListenerProperties.LISTENERS,
                     "listener " + listener.name() + " uses " + listener.protocol() + " and needs a certificate; set "
                             + KEYSTORE_LOCATION + ", or " + KEYSTORE_CHAIN + " and " + KEYSTORE_KEY);
         }

@@ -63,6 +63,11 @@ public interface Connection {
         return null;
     }
 
+    /** The certificate that this end presents; null without TLS. */
+    default @Nullable X509Certificate localCertificate() {
+        return null;
+    }
+
     /** Closes after what is queued has been written, or could not be for a few seconds. No frame is delivered any more. */
     void close();
 }

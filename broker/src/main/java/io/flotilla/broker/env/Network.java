@@ -17,8 +17,27 @@ public interface Network {
     Listener listen(InetSocketAddress address, int maxFrameBytes, Supplier<ConnectionHandler> handlers)
             throws IOException;
 
+    /** Accepts connections that must authenticate. Networks in memory have neither TLS nor limits. */
+    default Listener listen(
+            InetSocketAddress address,
+            int maxFrameBytes,
+            ListenerSecurity security,
+            Supplier<ConnectionHandler> handlers)
+            throws IOException {
+        if (security.tls() != null) {
+            throw new IOException("this network has no TLS");
+        }
+        return listen(address, maxFrameBytes, handlers);
+    }
+
     /** Connects from the given loop; the handler hears either {@code opened} or {@code closed}. */
     void connect(InetSocketAddress address, int maxFrameBytes, EventLoop loop, ConnectionHandler handler);
+
+    /** Connects over TLS; the handler hears {@code opened} once the handshake has verified the other end's certificate. */
+    default void connect(
+            InetSocketAddress address, int maxFrameBytes, TlsContext tls, EventLoop loop, ConnectionHandler handler) {
+        throw new UnsupportedOperationException("this network has no TLS");
+    }
 
     /** A bound address that accepts connections until closed. */
     interface Listener {

@@ -57,6 +57,14 @@ public final class Metrics {
     public final Counter connectionsRefused =
             counter("flotilla_connections_refused", "Connections refused because too many were open");
 
+    /** Memory of connections that have not authenticated. */
+    public final Gauge unauthenticatedBytes =
+            gauge("flotilla_unauthenticated_bytes", "Memory held by connections that have not authenticated");
+
+    /** Connections closed for a deadline or for memory before they authenticated. */
+    public final Counter unauthenticatedDropped = counter(
+            "flotilla_unauthenticated_dropped", "Connections closed for time or memory before they authenticated");
+
     /** Other brokers this one can send to now. */
     public final Gauge peersConnected = gauge("flotilla_peers_connected", "Other brokers this one can send to now");
 

@@ -44,6 +44,18 @@ final class FileParts {
         }
     }
 
+    /** Like {@link #split}, but passes what is in files on as {@link FileBytes}, for a connection that must copy it. */
+    static void pieces(ByteBuf frame, Consumer<ByteBuf> out) {
+        if (frame instanceof CompositeByteBuf composite && areIn(composite)) {
+            for (int i = 0; i < composite.numComponents(); i++) {
+                pieces(whole(composite.component(i)).retain(), out);
+            }
+            frame.release();
+        } else {
+            out.accept(frame);
+        }
+    }
+
     private static void pass(ByteBuf part, ByteBufAllocator allocator, Consumer<Object> out) {
         if (part instanceof FileBytes file) {
             out.accept(file.channel() == null ? copy(file, allocator) : new Region(file.retain()));

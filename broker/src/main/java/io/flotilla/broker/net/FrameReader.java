@@ -53,6 +53,25 @@ final class FrameReader {
         maxFrameBytes = bytes;
     }
 
+    int maxFrameBytes() {
+        return maxFrameBytes;
+    }
+
+    /** The memory that holds what was received and not delivered. */
+    int heldBytes() {
+        return rest == null ? 0 : rest.capacity();
+    }
+
+    /** Takes as many bytes from a buffer as one read from a socket would: for bytes that arrive elsewhere, as decrypted ones do. */
+    void receiveCopy(ByteBufAllocator allocator, ByteBuf source) {
+        ByteBuf target = nextBuffer(allocator);
+        int room = target.writableBytes();
+        int count = Math.min(room, source.readableBytes());
+        target.writeBytes(source, count);
+        adapt(room, count);
+        received(allocator, target);
+    }
+
     /** The stream cannot be cut into frames any further; the message says why. */
     static final class BadFrameException extends Exception {
         private static final long serialVersionUID = 1L;
@@ -117,7 +136,7 @@ final class FrameReader {
     /** A client set to use TLS begins with what would be a length of 369 MB, which tells nobody what is wrong. */
     private String refusal(int length) {
         return length >>> 16 == TLS_HANDSHAKE
-                ? "the client wants to speak TLS, which is not supported; it needs security.protocol=PLAINTEXT"
+                ? "the client speaks TLS, and this listener does not; it needs another port, or security.protocol=PLAINTEXT or SASL_PLAINTEXT"
                 : "a frame of " + length + " bytes was announced; allowed are 0 to " + maxFrameBytes;
     }
 

@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.LogThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * One socket. Frames sent on the loop go to Netty at once and are flushed when the loop's turn ends; frames sent from other
  * threads are queued, and the first of them wakes the loop for all.
  */
-final class NettyConnection extends ChannelInboundHandlerAdapter implements Connection {
+sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Connection permits TlsConnection {
     private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
     /** How long a closing connection may take to send what is queued. */
     private static final long LINGER_SECONDS = 5;
@@ -67,6 +68,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     /** Closes the connection when idle, or when lingering; null when neither is due. */
     private Future<?> timer;
 
+    /** Null once the other end has authenticated, and where it need not. */
+    private LoginLimits loginLimits;
+
     NettyConnection(
             Channel channel,
             InetSocketAddress remote,
@@ -97,6 +101,44 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         return gate;
     }
 
+    /** Joins the channel's pipeline. */
+    void install() {
+        channel.config().setRecvByteBufAllocator(new FrameBuffers(reader, gate));
+        channel.pipeline().addLast(this);
+    }
+
+    /** Applies the listener's limits until {@link #authenticated}; {@code dropped} runs if they end the connection. */
+    void limitUntilAuthenticated(ListenerSecurity security, UnauthenticatedMemory memory, Runnable dropped) {
+        loginLimits = new LoginLimits(security, reader, memory, loop, reason -> {
+            if (loginLimits != null && !closing) {
+                logThrottle.log(
+                        LOG.atWarn(), "Closing the unauthenticated connection with {}: {}", remoteAddress, reason);
+                dropped.run();
+                abort(new Closed(Closed.Cause.LOCAL, reason));
+            }
+        });
+    }
+
+    LoginLimits loginLimits() {
+        return loginLimits;
+    }
+
+    @Override
+    public void authenticated() {
+        endLoginLimits();
+    }
+
+    private void endLoginLimits() {
+        if (loginLimits != null) {
+            loginLimits.end();
+            loginLimits = null;
+        }
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
     @Override
     public EventLoop loop() {
         return loop;
@@ -125,7 +167,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     @Override
     public long pendingBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        return queuedBytes.get() + (outbound == null ? 0 : outbound.totalPendingWriteBytes());
+        return queuedBytes.get() + backlog() + (outbound == null ? 0 : outbound.totalPendingWriteBytes());
+    }
+
+    /** Written bytes that Netty does not count yet. Any thread. */
+    long backlog() {
+        return 0;
     }
 
     @Override
@@ -180,6 +227,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         deliver(flow);
     }
 
+    /** Reads some bytes from a buffer that the frame reader did not provide. */
+    void receiveCopy(ByteBuf bytes) {
+        reader.receiveCopy(channel.alloc(), bytes);
+        deliver(flow);
+    }
+
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         flush();
@@ -207,8 +260,13 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             if (timer != null) {
                 timer.cancel(false);
             }
-            handler.closed(this, why);
+            endLoginLimits();
+            notifyClosed(why);
         }
+    }
+
+    void notifyClosed(Closed why) {
+        handler.closed(this, why);
     }
 
     @Override
@@ -243,6 +301,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
     }
 
     private void deliverFrame(ByteBuf frame) {
+        if (loginLimits != null) {
+            loginLimits.frameReceived(frame.readableBytes());
+        }
         handler.frame(this, frame);
     }
 
@@ -278,7 +339,14 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         timer = loop.netty().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void abort(Closed why) {
+    /** Closes at the end of the loop's turn, without writing anything more. */
+    void closeLater(Closed why) {
+        closing = true;
+        this.why = why;
+        loop.execute(channel::close);
+    }
+
+    void abort(Closed why) {
         if (!closing) {
             closing = true;
             this.why = why;
@@ -331,6 +399,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
             return;
         }
         channel.write(length.writeInt(frame.readableBytes()), channel.voidPromise());
+        writeContent(frame);
+    }
+
+    void writeContent(ByteBuf frame) {
         if (FileParts.areIn(frame)) {
             FileParts.split(frame, channel.alloc(), part -> channel.write(part, channel.voidPromise()));
         } else {
@@ -352,12 +424,15 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
         }
         channel.flush();
         unsent = unsentBytes();
+        if (loginLimits != null) {
+            loginLimits.update(unsent);
+        }
     }
 
     /** Also what is left of the message that is being sent, which {@link #pendingBytes} counts in full until it is gone. */
     private long unsentBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        return outbound == null ? 0 : outbound.totalPendingWriteBytes() - outbound.currentProgress();
+        return outbound == null ? 0 : backlog() + outbound.totalPendingWriteBytes() - outbound.currentProgress();
     }
 
     private long nanoTime() {

@@ -3,10 +3,13 @@ package io.flotilla.broker.net;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.SystemClock;
+import io.flotilla.broker.env.TlsContext;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.peer.BrokersOnly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -50,10 +53,15 @@ public final class NettyNetwork implements Network {
 
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
+    /** Connections that have not authenticated take this part at most of the memory outside the heap, by default as large as the heap. */
+    private static final int UNAUTHENTICATED_SHARE = 8;
+
     private final NettyScheduler scheduler;
     private final NetworkLimits limits;
     private final Metrics metrics;
     private final ConnectionSlots slots;
+    private final UnauthenticatedMemory unauthenticated =
+            new UnauthenticatedMemory(Runtime.getRuntime().maxMemory() / UNAUTHENTICATED_SHARE);
     private final AtomicInteger accepted = new AtomicInteger();
     private final Map<InetAddress, Integer> acceptedByIp = new ConcurrentHashMap<>();
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
@@ -64,10 +72,21 @@ public final class NettyNetwork implements Network {
         this.metrics = metrics;
         this.slots = new ConnectionSlots(limits.maxConnections());
         metrics.connections.follow(accepted::get);
+        metrics.unauthenticatedBytes.follow(unauthenticated::usedBytes);
     }
 
     @Override
     public Listener listen(InetSocketAddress address, int maxFrameBytes, Supplier<ConnectionHandler> handlers)
+            throws IOException {
+        return listen(address, maxFrameBytes, null, handlers);
+    }
+
+    @Override
+    public Listener listen(
+            InetSocketAddress address,
+            int maxFrameBytes,
+            ListenerSecurity security,
+            Supplier<ConnectionHandler> handlers)
             throws IOException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(scheduler.group())
@@ -77,7 +96,7 @@ public final class NettyNetwork implements Network {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        accept(channel, maxFrameBytes, handlers);
+                        accept(channel, maxFrameBytes, security, handlers);
                     }
                 });
         if (limits.sendBufferBytes() > 0) {
@@ -100,22 +119,30 @@ public final class NettyNetwork implements Network {
 
     @Override
     public void connect(InetSocketAddress address, int maxFrameBytes, EventLoop loop, ConnectionHandler handler) {
+        connect(address, maxFrameBytes, null, loop, handler);
+    }
+
+    @Override
+    public void connect(
+            InetSocketAddress address, int maxFrameBytes, TlsContext tls, EventLoop loop, ConnectionHandler handler) {
         if (!address.isUnresolved()) {
-            connectResolved(address, maxFrameBytes, (NettyLoop) loop, handler);
+            connectResolved(address, maxFrameBytes, tls, (NettyLoop) loop, handler);
             return;
         }
         // Looking up a name blocks.
         try {
-            scheduler.blocking().execute(() -> lookUp(address, maxFrameBytes, loop, handler));
+            scheduler.blocking().execute(() -> lookUp(address, maxFrameBytes, tls, loop, handler));
         } catch (RejectedExecutionException e) {
             loop.execute(() -> handler.closed(null, new Closed(Closed.Cause.LOCAL, "the broker stops")));
         }
     }
 
-    private void lookUp(InetSocketAddress address, int maxFrameBytes, EventLoop loop, ConnectionHandler handler) {
+    private void lookUp(
+            InetSocketAddress address, int maxFrameBytes, TlsContext tls, EventLoop loop, ConnectionHandler handler) {
         try {
             InetAddress host = InetAddress.getByName(address.getHostString());
-            connectResolved(new InetSocketAddress(host, address.getPort()), maxFrameBytes, (NettyLoop) loop, handler);
+            connectResolved(
+                    new InetSocketAddress(host, address.getPort()), maxFrameBytes, tls, (NettyLoop) loop, handler);
         } catch (UnknownHostException e) {
             loop.execute(() -> handler.closed(
                     null, new Closed(Closed.Cause.UNREACHABLE, "unknown host " + address.getHostString())));
@@ -123,7 +150,7 @@ public final class NettyNetwork implements Network {
     }
 
     private void connectResolved(
-            InetSocketAddress address, int maxFrameBytes, NettyLoop loop, ConnectionHandler handler) {
+            InetSocketAddress address, int maxFrameBytes, TlsContext tls, NettyLoop loop, ConnectionHandler handler) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop.netty())
                 .channel(scheduler.transport().channel())
@@ -134,7 +161,7 @@ public final class NettyNetwork implements Network {
                         if (channel.config() instanceof EpollSocketChannelConfig config) {
                             config.setTcpNotSentLowAt(MOST_UNSENT_BYTES);
                         }
-                        start(channel, address, maxFrameBytes, loop, handler, 0);
+                        start(channel, address, maxFrameBytes, loop, handler, 0, tlsSetup(tls, null));
                     }
                 });
         bootstrap.connect(address).addListener((ChannelFuture connected) -> {
@@ -152,7 +179,8 @@ public final class NettyNetwork implements Network {
         return new Closed(refused ? Closed.Cause.REFUSED : Closed.Cause.UNREACHABLE, cause.getMessage());
     }
 
-    private void accept(SocketChannel channel, int maxFrameBytes, Supplier<ConnectionHandler> handlers) {
+    private void accept(
+            SocketChannel channel, int maxFrameBytes, ListenerSecurity security, Supplier<ConnectionHandler> handlers) {
         InetSocketAddress remote = channel.remoteAddress();
         if (remote == null) {
             // Gone again before it was accepted.
@@ -179,8 +207,18 @@ public final class NettyNetwork implements Network {
                         limits.maxConnections());
                 handler = new WaitingConnection(handler, slots);
             }
-            start(channel, remote, maxFrameBytes, loop, handler, limits.maxIdleMs());
+            TlsConnection.Setup tls = security == null ? null : tlsSetup(security.tls(), security);
+            NettyConnection connection = start(channel, remote, maxFrameBytes, loop, handler, limits.maxIdleMs(), tls);
+            if (security != null) {
+                connection.limitUntilAuthenticated(
+                        security, unauthenticated, metrics.unauthenticatedDropped::increment);
+            }
         }
+    }
+
+    /** Returns null for plaintext. */
+    private TlsConnection.Setup tlsSetup(TlsContext tls, ListenerSecurity listener) {
+        return tls == null ? null : new TlsConnection.Setup((ListenerTls) tls, listener, scheduler.blocking());
     }
 
     /** Counts a connection until it is closed; returns how many are open above the limit that it exceeds most, or 0 or less. */
@@ -207,24 +245,26 @@ public final class NettyNetwork implements Network {
                 limits.maxConnectionsPerIp());
     }
 
-    private void start(
+    private NettyConnection start(
             SocketChannel channel,
             InetSocketAddress remote,
             int maxFrameBytes,
             NettyLoop loop,
             ConnectionHandler handler,
-            long maxIdleMs) {
+            long maxIdleMs,
+            TlsConnection.Setup tls) {
         scheduler.channels().add(channel);
         FrameReader reader = new FrameReader(maxFrameBytes);
-        NettyConnection connection =
-                new NettyConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle);
+        NettyConnection connection = tls == null
+                ? new NettyConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle)
+                : new TlsConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle, tls);
         channel.config().setTcpNoDelay(true);
         channel.config().setKeepAlive(true);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
-        channel.config().setRecvByteBufAllocator(new FrameBuffers(reader, connection.gate()));
         channel.config().setWriteBufferWaterMark(WATER_MARKS);
         channel.config().setMessageSizeEstimator(FileParts.SIZES);
-        channel.pipeline().addLast(connection);
+        connection.install();
+        return connection;
     }
 
     private record BoundListener(Channel channel) implements Listener {

@@ -4,8 +4,10 @@ import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.frame.Frames;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -25,21 +27,28 @@ final class PeerCaller implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerCaller.class);
 
     private final PeerReception reception;
+    private final PeerSecurity security;
+    private final RandomSource random;
     private final Peers.Listener listener;
     private final Metrics metrics;
     private final LogThrottle logThrottle;
     private final ConnectionHandler requests;
     private Connection connection;
+    private PeerLogin login;
     /** Who is calling; null until a greeting was accepted. */
     private PeerReception.Guest guest;
 
     PeerCaller(
             PeerReception reception,
+            PeerSecurity security,
+            RandomSource random,
             Peers.Listener listener,
             Metrics metrics,
             LogThrottle logThrottle,
             ConnectionHandler requests) {
         this.reception = reception;
+        this.security = security;
+        this.random = random;
         this.listener = listener;
         this.metrics = metrics;
         this.logThrottle = logThrottle;
@@ -49,6 +58,7 @@ final class PeerCaller implements ConnectionHandler {
     @Override
     public void opened(Connection connection) {
         this.connection = connection;
+        this.login = new PeerLogin(security, connection, random);
         requests.opened(connection);
     }
 
@@ -107,13 +117,35 @@ final class PeerCaller implements ConnectionHandler {
         short version = header.requestApiVersion();
         PeerHelloRequest hello = PeerHelloRequest.read(frame, version);
         frame.release();
+        PeerHelloResponse.Builder answer = PeerHelloResponse.builder();
+        login.onHello(hello, answer);
+        if (login.state() == PeerLogin.State.TRUSTED) {
+            admit(hello, answer);
+        } else if (login.state() == PeerLogin.State.FAILED) {
+            answer.errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()).errorMessage(login.failure());
+        }
+        connection.send(FrameEncoder.response(connection.allocator(), answer.build(), version, header.correlationId()));
+        if (login.state() == PeerLogin.State.FAILED) {
+            logThrottle.log(
+                    LOG.atWarn(),
+                    "Refusing {} as broker {}: {}",
+                    connection.remoteAddress(),
+                    hello.nodeId(),
+                    login.failure());
+            String remote = connection.remoteAddress();
+            security.refused().accept(remote.substring(0, remote.lastIndexOf(':')), login.failure());
+            connection.close();
+        }
+    }
+
+    private void admit(PeerHelloRequest hello, PeerHelloResponse.Builder answer) {
+        connection.authenticated();
         PeerReception.Verdict verdict = reception.judge(hello, connection);
         if (verdict instanceof PeerReception.Accepted accepted) {
             guest = accepted.guest();
             connection.setMaxFrameBytes(PeerLink.MAX_FRAME_BYTES);
         }
-        PeerHelloResponse answer = reception.answer(verdict);
-        connection.send(FrameEncoder.response(connection.allocator(), answer, version, header.correlationId()));
+        reception.answer(verdict, answer);
     }
 
     private void refuse(ByteBuf frame, String what) {

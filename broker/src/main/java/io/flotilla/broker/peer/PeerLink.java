@@ -6,6 +6,8 @@ import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Network;
+import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.env.TlsContext;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
@@ -41,6 +43,8 @@ final class PeerLink implements ConnectionHandler {
     static final int MAX_FRAME_BYTES = 1 << 30;
 
     private final PeerIdentity identity;
+    private final PeerSecurity security;
+    private final RandomSource nonces;
     private final int nodeId;
     private final InetSocketAddress address;
     /** The other broker in log lines: its node id and address. */
@@ -63,6 +67,9 @@ final class PeerLink implements ConnectionHandler {
     /** The connection, greeted or not; null while there is none. */
     private Connection connection;
 
+    /** Belongs to {@link #connection}. */
+    private PeerLogin login;
+
     private long incarnation;
     private long pauseMs = MIN_PAUSE_MS;
     private EventLoop.Timer timer;
@@ -75,11 +82,14 @@ final class PeerLink implements ConnectionHandler {
 
     PeerLink(
             PeerIdentity identity,
+            PeerSecurity security,
             int nodeId,
             InetSocketAddress address,
             Environment environment,
             Peers.Listener listener) {
         this.identity = identity;
+        this.security = security;
+        this.nonces = environment.random();
         this.nodeId = nodeId;
         this.address = address;
         this.name = "broker " + nodeId + " at " + address.getHostString() + ":" + address.getPort();
@@ -169,6 +179,7 @@ final class PeerLink implements ConnectionHandler {
     public void opened(Connection opened) {
         dialing = false;
         connection = opened;
+        login = new PeerLogin(security, opened, nonces);
         if (stopped) {
             opened.close();
         } else {
@@ -227,7 +238,12 @@ final class PeerLink implements ConnectionHandler {
         if (!stopped) {
             timer = null;
             dialing = true;
-            network.connect(address, MAX_FRAME_BYTES, loop, this);
+            TlsContext tls = security.tls().to(nodeId);
+            if (tls == null) {
+                network.connect(address, MAX_FRAME_BYTES, loop, this);
+            } else {
+                network.connect(address, MAX_FRAME_BYTES, tls, loop, this);
+            }
         }
     }
 
@@ -241,7 +257,7 @@ final class PeerLink implements ConnectionHandler {
 
     private void greet() {
         Connection greeted = connection;
-        PeerHelloRequest hello = PeerHelloRequest.builder()
+        PeerHelloRequest hello = login.addTo(PeerHelloRequest.builder())
                 .clusterId(identity.clusterId().get())
                 .nodeId(identity.nodeId())
                 .incarnation(identity.incarnation())
@@ -263,6 +279,12 @@ final class PeerLink implements ConnectionHandler {
             pauseMs = MAX_PAUSE_MS;
             complain("Refused by " + name + ": " + answer.errorMessage());
             listener.rejected(nodeId, answer.errorMessage());
+            connection.close();
+        } else if (login.onResponse(answer, identity.nodeId(), nodeId) == PeerLogin.State.PENDING) {
+            greet();
+        } else if (login.state() == PeerLogin.State.FAILED) {
+            pauseMs = MAX_PAUSE_MS;
+            complain("No link to " + name + ", which did not prove that it is a broker: " + login.failure());
             connection.close();
         } else if (isTooOld(answer.highestFormat())) {
             // Its own link to this broker stays up, so its registration gets a refusal that says why.

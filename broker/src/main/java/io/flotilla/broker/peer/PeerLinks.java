@@ -35,6 +35,7 @@ public final class PeerLinks implements Peers {
     private final EventLoop home;
 
     private volatile Listener listener;
+    private volatile PeerSecurity security = PeerSecurity.NONE;
     /** By node id; the map is never changed, only replaced, so senders need no lock. */
     private volatile SortedMap<Integer, PeerLink> links = Collections.emptySortedMap();
 
@@ -51,6 +52,11 @@ public final class PeerLinks implements Peers {
                 () -> links.values().stream().filter(PeerLink::isUp).count());
     }
 
+    /** Sets how brokers authenticate. To be called before any connection is accepted, and before {@link #setPeers}. */
+    public void secure(PeerSecurity security) {
+        this.security = security;
+    }
+
     /**
      * A handler for one accepted connection: another broker's if a greeting comes first, a client's otherwise.
      *
@@ -58,14 +64,17 @@ public final class PeerLinks implements Peers {
      * @param peer makes the handler for those requests of another broker that are not for this class
      */
     public ConnectionHandler accept(Supplier<ConnectionHandler> client, Supplier<ConnectionHandler> peer) {
-        return new AcceptedConnection(
-                client, () -> new PeerCaller(reception, listener, metrics, logThrottle, peer.get()));
+        return new AcceptedConnection(client, () -> caller(peer));
+    }
+
+    private PeerCaller caller(Supplier<ConnectionHandler> peer) {
+        return new PeerCaller(reception, security, environment.random(), listener, metrics, logThrottle, peer.get());
     }
 
     /** A handler for one connection to a controller listener: it closes a client's. See {@link #accept}. */
     public ConnectionHandler acceptBrokersOnly(String listenerName, Supplier<ConnectionHandler> peer) {
         return new BrokersOnly(
-                new PeerCaller(reception, listener, metrics, logThrottle, peer.get()),
+                caller(peer),
                 remote -> logThrottle.log(
                         LOG.atInfo(),
                         "Closed a connection from {}: listener {} is in controller.listener.names and serves only brokers",
@@ -150,7 +159,7 @@ public final class PeerLinks implements Peers {
         wanted.forEach((nodeId, address) -> {
             PeerLink link = before.get(nodeId);
             boolean keep = link != null && link.address().equals(address);
-            after.put(nodeId, keep ? link : new PeerLink(identity, nodeId, address, environment, listener));
+            after.put(nodeId, keep ? link : new PeerLink(identity, security, nodeId, address, environment, listener));
         });
         links = after;
         before.forEach((nodeId, link) -> {

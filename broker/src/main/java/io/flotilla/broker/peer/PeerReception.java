@@ -101,15 +101,12 @@ final class PeerReception {
         return new Accepted(guest);
     }
 
-    PeerHelloResponse answer(Verdict verdict) {
-        PeerHelloResponse.Builder answer = PeerHelloResponse.builder()
-                .nodeId(identity.nodeId())
-                .incarnation(identity.incarnation())
-                .highestFormat((short) identity.highestFormat());
+    void answer(Verdict verdict, PeerHelloResponse.Builder answer) {
+        answer.nodeId(identity.nodeId()).incarnation(identity.incarnation()).highestFormat((short)
+                identity.highestFormat());
         if (verdict instanceof Rejected rejected) {
             answer.errorCode(rejected.error().code()).errorMessage(rejected.message());
         }
-        return answer.build();
     }
 
     /** The cluster of a broker that was let in before this one had a cluster, or null. */

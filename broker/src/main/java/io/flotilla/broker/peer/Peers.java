@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * Links between the brokers of one cluster, over the same listeners clients use. Every broker dials every other one it is
  * told about and sends on the connection it dialed, so a pair of brokers has two connections, one for each direction.
  *
- * <p>A link is up once both ends have greeted each other: same cluster, the node id that was expected, no other living
+ * <p>A link is up once both ends have authenticated ({@link PeerSecurity}) and greeted each other: same cluster, the node id that was expected, no other living
  * broker with the sender's node id, and a receiver that reads the cluster's format version.
  * A greeting is repeated while the link is up, so a host that vanished without a word is
  * noticed within seconds. A link that broke is dialed again at once, then with short, growing, jittered pauses, for ever.

@@ -66,7 +66,7 @@ class KafkaFilesTest {
                 "ssl.provider",
                 "listener.name.ssl.ssl.engine.factory.class",
                 "sasl.enabled.mechanisms",
-                "security.inter.broker.protocol",
+                "security.providers",
                 "listener.name.sasl_ssl.plain.sasl.jaas.config",
                 "create.topic.policy.class.name",
                 "metric.reporters",

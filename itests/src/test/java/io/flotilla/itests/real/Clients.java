@@ -31,9 +31,16 @@ final class Clients {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final String bootstrap;
+    private final Map<String, Object> common;
 
     Clients(String bootstrap) {
+        this(bootstrap, Map.of());
+    }
+
+    /** Clients that all have these settings, such as those of security. */
+    Clients(String bootstrap, Map<String, Object> common) {
         this.bootstrap = bootstrap;
+        this.common = common;
     }
 
     String bootstrap() {
@@ -41,7 +48,7 @@ final class Clients {
     }
 
     Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", bootstrap));
+        return Admin.create(with(Map.of()));
     }
 
     /** A producer with Kafka's defaults (idempotent, acks=all) and the given settings over them. */
@@ -57,7 +64,8 @@ final class Clients {
     }
 
     private Map<String, Object> with(Map<String, Object> settings) {
-        Map<String, Object> all = new HashMap<>(settings);
+        Map<String, Object> all = new HashMap<>(common);
+        all.putAll(settings);
         all.put("bootstrap.servers", bootstrap);
         return all;
     }

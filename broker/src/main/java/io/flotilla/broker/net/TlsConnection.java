@@ -1,0 +1,240 @@
+package io.flotilla.broker.net;
+
+import io.flotilla.broker.env.Closed;
+import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.ListenerSecurity;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.broker.net.tls.TlsEngines;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection over TLS. From the socket up, its pipeline is {@link Ciphertext}, Netty's {@link SslHandler}, a {@link FileCopier} and this.
+ * The handler hears {@code opened} after the handshake. If that fails, a dialing handler hears {@code closed}, and an accepting one nothing.
+ */
+@NullMarked
+@SuppressWarnings("FutureReturnValueIgnored") // a write fails only with its channel
+final class TlsConnection extends NettyConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsConnection.class);
+    private static final int HANDSHAKE_RECORD = 0x16;
+    private static final int MAX_REASON_LENGTH = 300;
+
+    private final Channel channel;
+    private final InetSocketAddress remote;
+    private final ConnectionHandler handler;
+    private final LogThrottle logThrottle;
+    private final TlsEngines engines;
+    private final FileCopier copier;
+
+    /** Null if this side has dialed. */
+    private final @Nullable ListenerSecurity listener;
+
+    /** An accepted connection gets it with its first bytes, so a silent one holds no engine. */
+    private @Nullable SslHandler ssl;
+
+    private volatile @Nullable X509Certificate peerCertificate;
+    private boolean established;
+
+    /**
+     * The TLS side of a connection.
+     *
+     * @param listener null if this side has dialed
+     * @param blocking reads files
+     */
+    record Setup(ListenerTls tls, @Nullable ListenerSecurity listener, Executor blocking) {}
+
+    TlsConnection(
+            Channel channel,
+            InetSocketAddress remote,
+            NettyLoop loop,
+            ConnectionHandler handler,
+            FrameReader reader,
+            long maxIdleMs,
+            LogThrottle logThrottle,
+            Setup setup) {
+        super(channel, remote, loop, handler, reader, maxIdleMs, logThrottle);
+        this.channel = channel;
+        this.remote = remote;
+        this.handler = handler;
+        this.logThrottle = logThrottle;
+        this.engines = setup.tls().engines();
+        this.listener = setup.listener();
+        this.copier = new FileCopier(setup.blocking());
+    }
+
+    @Override
+    void install() {
+        // Ciphertext has no frames: this reader stays empty and only adapts the size of the buffers.
+        channel.config().setRecvByteBufAllocator(new FrameBuffers(new FrameReader(0), gate()));
+        channel.pipeline().addLast(new Ciphertext());
+        if (listener == null) {
+            ssl = engines.connect(channel.alloc(), remote);
+            channel.pipeline().addLast(ssl);
+        }
+        channel.pipeline().addLast(copier, this);
+    }
+
+    @Override
+    public @Nullable X509Certificate peerCertificate() {
+        return peerCertificate;
+    }
+
+    @Override
+    public X509Certificate localCertificate() {
+        return engines.certificate();
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        // The connection opens when the handshake has succeeded.
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (!(event instanceof SslHandshakeCompletionEvent handshake) || established || isClosing()) {
+            return;
+        }
+        if (handshake.isSuccess()) {
+            established = true;
+            peerCertificate = verifiedCertificate();
+            if (listener != null && !listener.needsLogin()) {
+                authenticated();
+            }
+            super.channelActive(context);
+        } else if (handshake.cause() instanceof SSLException failure) {
+            handshakeFailed(reason(failure));
+        } else {
+            abort(new Closed(Closed.Cause.REMOTE, "closed during the TLS handshake; does that listener use TLS?"));
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf plaintext = (ByteBuf) message;
+        try {
+            while (established && plaintext.isReadable() && !isClosing()) {
+                receiveCopy(plaintext);
+            }
+        } finally {
+            plaintext.release();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException failure) {
+            if (established) {
+                abort(new Closed(Closed.Cause.REMOTE, "TLS failed: " + reason(failure)));
+            } else if (!isClosing()) {
+                handshakeFailed(reason(failure));
+            }
+        } else {
+            super.exceptionCaught(context, cause);
+        }
+    }
+
+    @Override
+    void writeContent(ByteBuf frame) {
+        channel.write(frame, channel.voidPromise());
+    }
+
+    @Override
+    long backlog() {
+        return copier.backlog();
+    }
+
+    @Override
+    void notifyClosed(Closed why) {
+        if (established) {
+            super.notifyClosed(why);
+        } else if (listener == null) {
+            handler.closed(null, why);
+        }
+    }
+
+    private void handshakeFailed(String reason) {
+        if (listener != null) {
+            logThrottle.log(LOG.atWarn(), "The TLS handshake with {} failed: {}", remoteAddress(), reason);
+            listener.handshakeFailed().accept(remote.getAddress().getHostAddress(), reason);
+        }
+        Closed why = new Closed(Closed.Cause.REMOTE, "the TLS handshake failed: " + reason);
+        // The engine's alert tells the other side why, and must leave first.
+        closeLater(why);
+    }
+
+    private @Nullable X509Certificate verifiedCertificate() {
+        try {
+            return ssl == null
+                    ? null
+                    : (X509Certificate) ssl.engine().getSession().getPeerCertificates()[0];
+        } catch (SSLPeerUnverifiedException noCertificate) {
+            return null;
+        }
+    }
+
+    /** The innermost message is the most specific. It may quote the other side's certificate, which must not break a log line. */
+    private static String reason(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null && cause.getCause().getMessage() != null) {
+            cause = cause.getCause();
+        }
+        String text = String.valueOf(cause.getMessage()).replaceAll("\\p{Cntrl}", "?");
+        return text.substring(0, Math.min(text.length(), MAX_REASON_LENGTH));
+    }
+
+    /** Sees the socket's bytes before the engine does. */
+    private final class Ciphertext extends ChannelDuplexHandler {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            if (!established && !admit(context, bytes)) {
+                bytes.release();
+            } else {
+                context.fireChannelRead(bytes);
+            }
+        }
+
+        /** The engine asks for more whenever a record is incomplete, also while the handler has stopped reading. */
+        @Override
+        public void read(ChannelHandlerContext context) {
+            if (channel.config().isAutoRead()) {
+                context.read();
+            }
+        }
+
+        private boolean admit(ChannelHandlerContext context, ByteBuf bytes) {
+            if (isClosing() || !bytes.isReadable()) {
+                return false;
+            }
+            if (ssl == null) {
+                if (bytes.getByte(bytes.readerIndex()) != HANDSHAKE_RECORD) {
+                    handshakeFailed("it sent plaintext to a TLS listener; it needs security.protocol="
+                            + (listener != null && listener.needsLogin() ? "SASL_SSL" : "SSL"));
+                    return false;
+                }
+                ssl = engines.accept(channel.alloc());
+                context.pipeline().addAfter(context.name(), null, ssl);
+            }
+            LoginLimits limits = loginLimits();
+            if (limits != null) {
+                limits.handshakeReceived(bytes.readableBytes());
+            }
+            return true;
+        }
+    }
+}

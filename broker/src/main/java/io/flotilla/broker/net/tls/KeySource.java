@@ -1,0 +1,68 @@
+package io.flotilla.broker.net.tls;
+
+import io.flotilla.broker.config.ListenerSettings;
+import io.flotilla.broker.config.Property;
+import io.flotilla.broker.config.Secret;
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileSystem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a key or certificate file at one moment, or the text of a property that stands in for the file.
+ *
+ * @param name the property, and its file if it has one, for messages
+ * @param content one character for each byte
+ */
+record KeySource(String name, String content) {
+    private static final int MAX_BYTES = 16 << 20;
+
+    /** Reads whichever of the two properties is set; null if neither is. Blocks. */
+    static @Nullable KeySource read(
+            ListenerSettings settings, Property<String> location, Property<Secret> inline, FileSystem files)
+            throws IOException {
+        Secret text = settings.get(inline);
+        if (text != null) {
+            return new KeySource(settings.key(inline), text.reveal());
+        }
+        String file = settings.get(location);
+        if (file == null) {
+            return null;
+        }
+        String name = file + " (" + settings.key(location) + ")";
+        try (FileHandle handle = files.open(Path.of(file), FileSystem.Access.READ)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(handle.size(), MAX_BYTES));
+            handle.read(bytes, 0);
+            return new KeySource(name, new String(bytes.array(), StandardCharsets.ISO_8859_1));
+        } catch (NoSuchFileException e) {
+            throw new IOException(name + " does not exist", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException(name + " is not readable by the user who runs the broker", e);
+        } catch (IOException e) {
+            throw new IOException(name + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    boolean isPem() {
+        return content.contains("-----BEGIN ");
+    }
+
+    byte[] bytes() {
+        return content.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the failure with this source's name in front of its message. */
+    IOException blame(IOException failure) {
+        return new IOException(name + " " + failure.getMessage(), failure);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

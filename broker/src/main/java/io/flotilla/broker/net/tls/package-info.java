@@ -1,0 +1,5 @@
+/** Loads keys and certificates, and turns them into the TLS engines of a listener. */
+@NullMarked
+package io.flotilla.broker.net.tls;
+
+import org.jspecify.annotations.NullMarked;
