@@ -35,7 +35,7 @@ final class CompactedFile implements Closeable {
     private final int indexIntervalBytes;
     private final FileHandle file;
     private final SegmentIndex index;
-    private final ByteBuf out = Unpooled.buffer(PIECE_BYTES);
+    private final ByteBuf out = Unpooled.buffer();
     private final RecordBatch view = new RecordBatch();
     private long written;
     private long synced;

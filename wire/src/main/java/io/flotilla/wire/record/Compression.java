@@ -105,6 +105,7 @@ public enum Compression {
 
     private static final long UNKNOWN_SIZE = -1;
     private static final int CHUNK_BYTES = 8 * 1024;
+    private static final int MIN_BUFFER_BYTES = 2 * 1024;
     private static final Compression[] BY_ID = values();
 
     /** The id in the attributes of a batch. */
@@ -152,12 +153,14 @@ public enum Compression {
     public ByteBuf decompress(ByteBuf source, int position, int length, int maxBytes) {
         long most = maxBytes + 1L; // one byte past the limit proves that it is exceeded
         int ceiling = (int) Math.min(most, Integer.MAX_VALUE);
-        int guess = (int) Math.min(Math.max(4L * length, CHUNK_BYTES), ceiling);
+        int guess = (int) Math.min(Math.max(4L * length, MIN_BUFFER_BYTES), ceiling);
         ByteBuf target = source.alloc().heapBuffer(guess, ceiling);
         boolean done = false;
         try (InputStream reader = reader(source.slice(position, length), maxBytes)) {
             while (target.readableBytes() < ceiling) {
-                int room = Math.min(Math.max(target.writableBytes(), CHUNK_BYTES), ceiling - target.readableBytes());
+                // Grows only when it is full: the read that finds the end must not copy the buffer.
+                int free = target.isWritable() ? target.writableBytes() : CHUNK_BYTES;
+                int room = Math.min(free, ceiling - target.readableBytes());
                 if (target.writeBytes(reader, room) <= 0) {
                     break;
                 }
