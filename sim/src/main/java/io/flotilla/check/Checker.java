@@ -27,6 +27,8 @@ public final class Checker {
             new GroupCheck(),
             new ReplicaCheck(),
             new CompactionCheck(),
+            new TransactionCheck(),
+            new TransformCheck(),
             new ProgressCheck());
 
     private Checker() {}
@@ -51,6 +53,7 @@ public final class Checker {
                 healedAt = entry.number();
             }
         }
+        Transactions transactions = new Transactions(entries);
         Map<Partition, Facts> byPartition = new TreeMap<>();
         for (Entry entry : entries) {
             if (entry.event() instanceof OfPartition event) {
@@ -58,7 +61,7 @@ public final class Checker {
                 long deleted = deletedAt.getOrDefault(partition.topic(), Long.MAX_VALUE);
                 long healed = healedAt;
                 byPartition
-                        .computeIfAbsent(partition, name -> new Facts(name, deleted, healed))
+                        .computeIfAbsent(partition, name -> new Facts(name, deleted, healed, transactions))
                         .add(entry);
             }
         }

@@ -4,6 +4,7 @@ import io.flotilla.check.Event.Keyed;
 import io.flotilla.check.Event.ReplicaLog;
 import io.flotilla.check.Event.Stored;
 import io.flotilla.check.History.Entry;
+import io.flotilla.check.Transactions.Outcome;
 import io.flotilla.check.Violation.Kind;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +28,7 @@ final class CompactionCheck implements Check {
         Map<String, Stored> last = new HashMap<>();
         for (Stored record : replica.records()) {
             Keyed keyed = facts.keyed.get(record.key());
-            if (keyed != null) {
+            if (keyed != null && facts.outcome(record.key()) != Outcome.ABORTED) {
                 last.put(keyed.compactionKey(), record);
             }
         }
@@ -35,7 +36,7 @@ final class CompactionCheck implements Check {
             Stored found = last.get(key);
             boolean isThere = newest.offset() >= replica.logStart() && newest.offset() < replica.end();
             boolean right = found == null ? newest.tombstone() : found.offset() == newest.offset();
-            if (isThere && !right) {
+            if (isThere && !right && facts.outcome(newest.key()) == Outcome.COMMITTED) {
                 report.add(
                         Kind.RESURRECTED,
                         "%s: the newest of %s is %s at %d%s, but %s has %s"

@@ -124,6 +124,40 @@ public sealed interface Event {
     /** Somebody asked for a group's offset; -1 when there was said to be none. */
     record CommitFetched(String group, Partition partition, long offset, long since) implements OfPartition {}
 
+    /** A producer instance got its first epoch, which fences the instances that had this transactional id at {@code since}. */
+    record ProducerInitialized(String transactionalId, String producer, long since) implements Event {}
+
+    /**
+     * A producer began a transaction.
+     *
+     * @param transaction unique in the history
+     * @param exposed an unanswered request of an earlier transaction with the same epoch may still arrive and end this one halfway
+     *     (KAFKA-17754). Only the first transaction protocol allows that
+     */
+    record TransactionBegun(String transaction, String producer, boolean exposed) implements Event {}
+
+    /** The record of a {@link SendInvoked} belongs to a transaction. All consumers of its partition must be {@code read_committed}. */
+    record Enlisted(String transaction, Partition partition, String key) implements OfPartition {}
+
+    /** A transaction holds the output for this input record, and commits the offset after it. */
+    record Transformed(String transaction, Partition partition, String key, long offset) implements OfPartition {}
+
+    /** The producer is about to ask for the commit. All records of the transaction are acknowledged. */
+    record TransactionCommitInvoked(String transaction) implements Event {}
+
+    /** The coordinator acknowledged the commit, or refused its first attempt. Without this event the outcome is indeterminate. */
+    record TransactionCommitAnswered(String transaction, boolean committed) implements Event {}
+
+    /** What a {@code read_committed} fetch from a replica does with a stored record. */
+    enum Visibility {
+        /** Delivers it: it is committed, or in no transaction. */
+        VISIBLE,
+        /** Drops it, because an aborted range covers it. */
+        ABORTED,
+        /** Stops before it, at the last stable offset. */
+        UNSTABLE
+    }
+
     /** All faults are over: progress must resume. The last one counts. */
     record Healed() implements Event {}
 
@@ -136,9 +170,21 @@ public sealed interface Event {
      * @param key what producers gave it, or null where that is not known or not a producer's
      * @param checksum over all bytes of the batch that the record is stored in; in a compacted topic, over the record
      * @param compactionKey in a compacted topic, what later records replace it by; else null
-     * @param tombstone it deletes that
+     * @param tombstone it deletes that; also true of a transaction marker, which compaction removes in the same way
      */
-    record Stored(long offset, int term, String key, long checksum, String compactionKey, boolean tombstone) {
+    record Stored(
+            long offset,
+            int term,
+            String key,
+            long checksum,
+            String compactionKey,
+            boolean tombstone,
+            Visibility visibility) {
+        /** A record that no transaction hides. */
+        public Stored(long offset, int term, String key, long checksum, String compactionKey, boolean tombstone) {
+            this(offset, term, key, checksum, compactionKey, tombstone, Visibility.VISIBLE);
+        }
+
         /** A record of a topic that is not compacted. */
         public Stored(long offset, int term, String key, long checksum) {
             this(offset, term, key, checksum, null, false);

@@ -13,6 +13,7 @@ import io.flotilla.check.Event.SendKept;
 import io.flotilla.check.Event.Timed;
 import io.flotilla.check.History.Entry;
 import io.flotilla.check.RunningMax.Seen;
+import io.flotilla.check.Transactions.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,6 +51,9 @@ final class Facts {
     /** By key, if the topic is compacted. */
     final Map<String, Keyed> keyed = new HashMap<>();
 
+    /** Those of the whole history. */
+    final Transactions transactions;
+
     /** The last {@link ReplicaLog} of each replica. */
     final Map<String, Entry> replicas = new TreeMap<>();
 
@@ -74,7 +78,8 @@ final class Facts {
      * @param deletedAt the number of the event that deletes the topic, or {@code Long.MAX_VALUE}
      * @param healedAt the number of the event that ends all faults, or {@code Long.MAX_VALUE}
      */
-    Facts(Partition partition, long deletedAt, long healedAt) {
+    Facts(Partition partition, long deletedAt, long healedAt, Transactions transactions) {
+        this.transactions = transactions;
         this.partition = partition;
         this.deletedAt = deletedAt;
         this.healedAt = healedAt;
@@ -150,7 +155,12 @@ final class Facts {
         return !keyed.isEmpty();
     }
 
-    /** The newest record of each key that a producer or consumer was told of, or that stands in a log. */
+    /** Whether a record is committed, aborted, or may be either. */
+    Outcome outcome(String key) {
+        return transactions.outcome(partition, key);
+    }
+
+    /** The newest record of each key that a producer or consumer was told of, or that stands in a log, unless it is aborted. */
     Map<String, Newest> newest() {
         if (newest == null) {
             newest = new TreeMap<>();
@@ -170,7 +180,7 @@ final class Facts {
 
     private void note(long offset, String key) {
         Keyed record = keyed.get(key);
-        if (record != null) {
+        if (record != null && outcome(key) != Outcome.ABORTED) {
             newest.merge(
                     record.compactionKey(),
                     new Newest(offset, key, record.tombstone()),
@@ -178,11 +188,11 @@ final class Facts {
         }
     }
 
-    /** Whether compaction may have removed a record: a newer one has replaced it, or it is a tombstone. */
+    /** Whether compaction may have removed a record: a newer one has replaced it, it is a tombstone, or it may be aborted. */
     boolean mayBeCompacted(long offset, String key) {
         Keyed record = keyed.get(key);
         return record != null
-                && (record.tombstone() || newest().get(record.compactionKey()).offset() > offset);
+                && (record.tombstone() || outcome(key) != Outcome.COMMITTED || newest().get(record.compactionKey()).offset() > offset);
     }
 
     /** Before the event with this number the log began at this offset at the latest. */

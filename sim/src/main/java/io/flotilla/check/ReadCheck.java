@@ -7,6 +7,7 @@ import io.flotilla.check.Event.SendAcknowledged;
 import io.flotilla.check.Event.Stored;
 import io.flotilla.check.Event.Unassigned;
 import io.flotilla.check.History.Entry;
+import io.flotilla.check.Transactions.Outcome;
 import io.flotilla.check.Violation.Kind;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,7 @@ final class ReadCheck implements Check {
                 return;
             }
             List<String> skipped = known.subMap(from, to).entrySet().stream()
+                    .filter(record -> facts.outcome(record.getValue()) == Outcome.COMMITTED)
                     .filter(record -> !facts.mayBeCompacted(record.getKey(), record.getValue()))
                     .map(record -> record.getValue() + " at " + record.getKey())
                     .toList();
@@ -135,8 +137,11 @@ final class ReadCheck implements Check {
             if (!facts.hasHealed() || facts.isDeleted()) {
                 return;
             }
+            // Markers may arrive after the consumers have gone.
+            boolean hasMarkers = facts.transactions.wroteTo(facts.partition) && !known.isEmpty();
+            long end = hasMarkers ? known.lastKey() + 1 : facts.log().end();
             positions.forEach((consumer, position) -> {
-                if (position.offset() < facts.log().end()) {
+                if (position.offset() < end) {
                     report.add(
                             Kind.NO_PROGRESS,
                             "%s has stopped at %d, before the end at %d"

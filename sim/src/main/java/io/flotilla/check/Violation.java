@@ -48,6 +48,20 @@ public record Violation(Kind kind, Partition partition, String text, List<Entry>
         GROUP_OFFSET_INVENTED,
         /** Two members of a group were given one partition in the same generation. */
         TWO_OWNERS,
+        /** A {@code read_committed} consumer got, or a replica would deliver, a record whose transaction cannot have committed. */
+        ABORTED_READ,
+        /** One record of a transaction is visible, and another one is aborted. */
+        TORN_TRANSACTION,
+        /** The commit was acknowledged, and a record of the transaction is aborted. */
+        LOST_COMMIT,
+        /** A producer committed after another instance had taken over its transactional id. */
+        ZOMBIE_COMMIT,
+        /** Two committed transactions hold output for the same input record. */
+        DOUBLED_OUTPUT,
+        /** No committed transaction holds output for an input record, although one does for a later record. */
+        MISSING_OUTPUT,
+        /** The faults are over and all clients are done, and the last stable offset is still below the end of the log. */
+        STABLE_OFFSET_STUCK,
         /** Two replicas hold different bytes below what both call committed. */
         REPLICAS_DIFFER,
         /** The faults are over, and something still does not move. */
