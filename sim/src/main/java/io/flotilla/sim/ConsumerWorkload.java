@@ -23,7 +23,6 @@ final class ConsumerWorkload implements Workload {
     private final SimClient client;
     private final History history;
     private final Directory directory;
-    private final OffsetQuery offsets;
     private final Map<String, PartitionReader.Reads> reads;
     private final List<PartitionReader> readers = new ArrayList<>();
     private final Oracle oracle;
@@ -43,7 +42,6 @@ final class ConsumerWorkload implements Workload {
         this.oracle = oracle;
         this.random = client.process().newGenerator();
         this.directory = new Directory(client, brokers);
-        this.offsets = new OffsetQuery(client, directory);
         this.reads = reads;
         for (String topic : reads.keySet()) {
             for (int i = 0; i < partitions; i++) {
@@ -79,8 +77,10 @@ final class ConsumerWorkload implements Workload {
                 reader.stop();
                 reader.start(random.nextLong(reader.position() + 1));
             }
-            askForEnds(reader.partition());
-            askForTime(reader.partition());
+            askForEnds(reader);
+            if (!reader.readsCommitted()) {
+                askForTime(reader);
+            }
         }
     }
 
@@ -102,19 +102,22 @@ final class ConsumerWorkload implements Workload {
                 .orElse(null);
     }
 
-    private void askForEnds(Partition partition) {
+    private void askForEnds(PartitionReader reader) {
+        Partition partition = reader.partition();
+        Event.Bound upper = reader.readsCommitted() ? Event.Bound.LAST_STABLE_OFFSET : Event.Bound.HIGH_WATERMARK;
         long since = history.mark();
-        offsets.askForEnds(partition, (start, end) -> {
+        reader.offsets().askForEnds(partition, (start, end) -> {
             told(partition, Event.Bound.LOG_START, start, since);
-            told(partition, Event.Bound.HIGH_WATERMARK, end, since);
+            told(partition, upper, end, since);
         });
     }
 
-    private void askForTime(Partition partition) {
+    private void askForTime(PartitionReader reader) {
+        Partition partition = reader.partition();
         long since = history.mark();
         boolean youngest = random.nextInt(4) == 0;
         long time = youngest ? OffsetQuery.MAX_TIMESTAMP : client.process().millis() - random.nextInt(LOOKS_BACK_MS);
-        offsets.ask(partition, time, answer -> {
+        reader.offsets().ask(partition, time, answer -> {
             if (answer != null) {
                 history.add(
                         youngest

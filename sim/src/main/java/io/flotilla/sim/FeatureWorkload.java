@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -61,10 +62,11 @@ final class FeatureWorkload implements Workload {
 
     private void raise() {
         UpdateFeaturesRequest request = UpdateFeaturesRequest.builder()
-                .featureUpdates(List.of(UpdateFeaturesRequest.Update.builder()
-                        .feature(Feature.FORMAT.title())
-                        .maxVersionLevel((short) Feature.FORMAT.highest())
-                        .build()))
+                .featureUpdates(Stream.of(Feature.FORMAT, Feature.TRANSACTIONS)
+                        .map(feature -> UpdateFeaturesRequest.Update.builder()
+                        .feature(feature.title())
+                        .maxVersionLevel((short) feature.highest())
+                        .build()).toList())
                 .build();
         client.call(1 + random.nextInt(brokers), request, UpdateFeaturesResponse.class, TIMEOUT_MS, response -> {
             if (response != null && response.errorCode() == ErrorCode.NONE.code()) {

@@ -57,6 +57,7 @@ final class FetchSession {
                 .partitionIndex(partition.number())
                 .errorCode(answer.errorCode())
                 .highWatermark(answer.highWatermark())
+                .lastStableOffset(answer.lastStableOffset())
                 .build();
         return answer;
     }

@@ -128,7 +128,8 @@ final class FinalLogs {
         }
 
         private Event.Stored stored(Record record, RecordBatch batch, long checksum) {
-            String id = ofClients ? KeyedRecords.id(record) : null;
+            String id = ofClients && !batch.isControl() ? KeyedRecords.id(record) : null;
+            Event.Visibility visibility = visibility(batch);
             int term = batch.partitionLeaderEpoch();
             return isCompacted
                     ? new Event.Stored(
@@ -137,8 +138,21 @@ final class FinalLogs {
                             id,
                             record.timestamp() * 31 + Objects.hash(record.value(), record.headers()),
                             ByteBufUtil.hexDump(record.key()),
-                            record.value() == null)
-                    : new Event.Stored(record.offset(), term, id, checksum);
+                            record.value() == null || batch.isControl(),
+                            visibility)
+                    : new Event.Stored(record.offset(), term, id, checksum, null, false, visibility);
+        }
+
+        /** By the state that fetches go by. Compaction can change it, so it counts only in the turn that completes the read. */
+        private Event.Visibility visibility(RecordBatch batch) {
+            if (batch.baseOffset() >= log.lastStableOffset()) {
+                return Event.Visibility.UNSTABLE;
+            }
+            boolean aborted = batch.isTransactional()
+                    && !batch.isControl()
+                    && log.abortedTransactions(batch.baseOffset(), batch.nextOffset()).stream()
+                            .anyMatch(range -> range.producerId() == batch.producerId());
+            return aborted ? Event.Visibility.ABORTED : Event.Visibility.VISIBLE;
         }
 
         private static long checksum(RecordBatch batch) {

@@ -20,12 +20,22 @@ final class KeyedRecords {
     /** The compacted topic. */
     static final String TOPIC = "keyed";
 
+    /** The compacted topic that transactions write to. */
+    static final String TRANSACTIONAL_TOPIC = "balances";
+
     /** Of the topic. Little is written in a run: segments are closed, and tombstones dropped, early. */
     static final List<CreateTopicsRequest.Config> CONFIGS = List.of(
             new CreateTopicsRequest.Config("cleanup.policy", "compact"),
             new CreateTopicsRequest.Config("segment.ms", "700"),
             new CreateTopicsRequest.Config("delete.retention.ms", "1000"),
             new CreateTopicsRequest.Config("min.cleanable.dirty.ratio", "0.2"));
+
+    /** A marker can go within a second, so that a short outage of a replica is long enough to miss it. */
+    static final List<CreateTopicsRequest.Config> TRANSACTIONAL_CONFIGS = List.of(
+            new CreateTopicsRequest.Config("cleanup.policy", "compact"),
+            new CreateTopicsRequest.Config("segment.ms", "500"),
+            new CreateTopicsRequest.Config("delete.retention.ms", "100"),
+            new CreateTopicsRequest.Config("min.cleanable.dirty.ratio", "0.1"));
 
     private static final int BUSY_KEYS = 10;
     private static final int QUIET_KEYS = 400;
@@ -35,7 +45,21 @@ final class KeyedRecords {
     private KeyedRecords() {}
 
     static boolean isKeyed(String topic) {
-        return topic.equals(TOPIC);
+        return topic.equals(TOPIC) || topic.equals(TRANSACTIONAL_TOPIC);
+    }
+
+    /** The compaction settings of any topic of the clients'. */
+    static List<CreateTopicsRequest.Config> configs(String topic) {
+        return switch (topic) {
+            case TOPIC -> CONFIGS;
+            case TRANSACTIONAL_TOPIC -> TRANSACTIONAL_CONFIGS;
+            default -> List.of();
+        };
+    }
+
+    /** Records that no other record replaces. */
+    static List<Event.Keyed> unique(Partition partition, List<String> ids) {
+        return ids.stream().map(id -> new Event.Keyed(partition, id, id, false)).toList();
     }
 
     /** Decides what records are about. */

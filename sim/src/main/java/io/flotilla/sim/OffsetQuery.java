@@ -18,8 +18,11 @@ final class OffsetQuery {
 
     private final SimClient client;
     private final Directory directory;
+    private final byte isolationLevel;
 
-    OffsetQuery(SimClient client, Directory directory) {
+    /** @param isolationLevel 1 if partitions end at their last stable offset, else 0 */
+    OffsetQuery(SimClient client, Directory directory, byte isolationLevel) {
+        this.isolationLevel = isolationLevel;
         this.client = client;
         this.directory = directory;
     }
@@ -49,6 +52,7 @@ final class OffsetQuery {
         }
         ListOffsetsRequest request = ListOffsetsRequest.builder()
                 .replicaId(-1)
+                .isolationLevel(isolationLevel)
                 .topics(List.of(ListOffsetsRequest.Topic.builder()
                         .name(partition.topic())
                         .partitions(List.of(ListOffsetsRequest.Partition.builder()

@@ -96,6 +96,7 @@ final class Oracle {
         final Truth truth;
         long committed;
         long highWatermark;
+        long lastStable;
         long logStart;
         int ledTerm = -1;
         NodeSet inSync = NodeSet.EMPTY;
@@ -155,6 +156,10 @@ final class Oracle {
         }
         before.highWatermark =
                 notBack(machine, replica, "high watermark", before.highWatermark, replica.highWatermark());
+        before.lastStable = notBack(machine, replica, "last stable offset", before.lastStable, replica.lastStableOffset());
+        if (before.lastStable > before.highWatermark) {
+            world.fail(where(machine, replica) + ": the last stable offset is above the high watermark", null);
+        }
         before.logStart = notBack(machine, replica, "log start", before.logStart, replica.logStartOffset());
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -24,6 +25,8 @@ import java.util.random.RandomGenerator;
 final class PartitionReader {
     private static final long TIMEOUT_MS = 2_500;
     private static final int WAIT_MS = 150;
+    /** Transactions come less often than plain batches. */
+    private static final int COMMITTED_WAIT_MS = 300;
     /** Of the partition in one answer: about twenty small batches. */
     private static final int MOST_BYTES = 16 << 10;
 
@@ -42,6 +45,7 @@ final class PartitionReader {
     /** With each broker. */
     private final Map<Integer, FetchSession> sessions = new TreeMap<>();
 
+    private Consumer<List<Event.Read>> application = records -> {};
     private long position;
     /** Of the last batch read since it sought, or -1. */
     private int readEpoch;
@@ -65,7 +69,9 @@ final class PartitionReader {
         /** From any replica. */
         ANYWHERE,
         /** From any replica, of a topic of which no read is older than its request ({@code follower.read=linearizable}). */
-        CURRENT_ANYWHERE
+        CURRENT_ANYWHERE,
+        /** From any replica, with {@code read_committed}. */
+        COMMITTED_ANYWHERE
     }
 
     PartitionReader(
@@ -76,12 +82,30 @@ final class PartitionReader {
         this.partition = partition;
         this.oracle = oracle;
         this.reads = reads;
-        this.offsets = new OffsetQuery(client, directory);
+        this.offsets = new OffsetQuery(client, directory, isolationLevel());
         this.random = client.process().newGenerator();
     }
 
     Partition partition() {
         return partition;
+    }
+
+    boolean readsCommitted() {
+        return reads == Reads.COMMITTED_ANYWHERE;
+    }
+
+    private byte isolationLevel() {
+        return (byte) (readsCommitted() ? 1 : 0);
+    }
+
+    /** Asks for offsets with this reader's isolation level. */
+    OffsetQuery offsets() {
+        return offsets;
+    }
+
+    /** Passes the records of each later fetch to an application. */
+    void deliverTo(Consumer<List<Event.Read>> receiver) {
+        application = receiver;
     }
 
     /** The next offset to read. */
@@ -141,7 +165,8 @@ final class PartitionReader {
         int broker = reads == Reads.LEADER ? directory.leader(partition) : directory.anyReplica(partition, silent);
         FetchSession session = sessions.computeIfAbsent(broker, id -> new FetchSession(partition));
         FetchRequest.Builder request = FetchRequest.builder()
-                .maxWaitMs(WAIT_MS)
+                .isolationLevel(isolationLevel())
+                .maxWaitMs(readsCommitted() ? COMMITTED_WAIT_MS : WAIT_MS)
                 .minBytes(anyMinBytes())
                 .maxBytes(1 << 20);
         long since = history.mark();
@@ -234,13 +259,15 @@ final class PartitionReader {
     private void deliver(FetchResponse.Partition answer) {
         List<Event.Read> reads = new ArrayList<>();
         long next = position;
+        long end = readsCommitted() ? answer.lastStableOffset() : answer.highWatermark();
         if (answer.records() != null) {
+            CommittedBatches committed = new CommittedBatches(answer.abortedTransactions());
             BatchCursor cursor = new BatchCursor().wrap(answer.records());
             while (cursor.next() == BatchCursor.Step.BATCH) {
                 RecordBatch batch = cursor.batch();
                 oracle.fetched(partition, batch);
-                checkShape(batch, next, answer.highWatermark());
-                if (!batch.isControl()) {
+                checkShape(batch, next, end);
+                if (committed.delivers(batch)) {
                     Records.list(batch, 1 << 20).stream()
                             .filter(record -> record.offset() >= position)
                             .forEach(record -> reads.add(new Event.Read(record.offset(), KeyedRecords.id(record))));
@@ -249,8 +276,9 @@ final class PartitionReader {
                 readEpoch = batch.partitionLeaderEpoch();
             }
         }
-        if (!reads.isEmpty()) {
-            history.add(new Event.Polled(client.name(), partition, reads, next, answer.highWatermark()));
+        if (!reads.isEmpty() || readsCommitted() && next > position) {
+            history.add(new Event.Polled(client.name(), partition, reads, next, end));
+            application.accept(reads);
         }
         position = next;
     }
@@ -259,8 +287,9 @@ final class PartitionReader {
      * Fails the run on a batch that Kafka would not send.
      *
      * @param next the offset after the batches before it in the response, at least the fetch offset
+     * @param end the high watermark, or the last stable offset for {@code read_committed}
      */
-    private void checkShape(RecordBatch batch, long next, long highWatermark) {
+    private void checkShape(RecordBatch batch, long next, long end) {
         String problem = null;
         if (batch.isRaftEntry()) {
             problem = "a Raft entry";
@@ -268,7 +297,7 @@ final class PartitionReader {
             problem = "a batch that does not advance it";
         } else if (batch.recordCount() == 0 && !isLast(batch)) {
             problem = "an empty batch before another batch";
-        } else if (batch.recordCount() == 0 && batch.nextOffset() < highWatermark && next == position) {
+        } else if (batch.recordCount() == 0 && batch.nextOffset() < end && next == position) {
             problem = "only an empty batch, although the log goes on";
         }
         if (problem != null) {

@@ -29,6 +29,8 @@ final class SimClient {
     private final String name;
     private final SimProcess process;
     private final EventLoop loop;
+    private final String host;
+    private final SimNetwork simNetwork;
     private final Network network;
     private final Map<Integer, Link> links = new TreeMap<>();
 
@@ -36,6 +38,8 @@ final class SimClient {
         this.name = name;
         this.process = new SimProcess(name, world, 1);
         this.loop = process.loop(0);
+        this.host = host;
+        this.simNetwork = network;
         this.network = network.port(process, host);
     }
 
@@ -84,6 +88,12 @@ final class SimClient {
         }
     }
 
+    /** Ends the client's process, which closes its connections. Calls that wait get no answer. */
+    void close() {
+        process.die();
+        simNetwork.ended(process, host, true);
+    }
+
     private void expire(int broker, Call call) {
         if (!call.done) {
             // As clients do: what comes later on this connection cannot be told from a mix-up.
@@ -92,7 +102,7 @@ final class SimClient {
         }
     }
 
-    private static final class Call {
+    private final class Call {
         final ApiMessage request;
         final short version;
         final Consumer<ApiMessage> answered;
@@ -106,7 +116,7 @@ final class SimClient {
         }
 
         void finish(ApiMessage response) {
-            if (!done) {
+            if (!done && process.isAlive()) {
                 done = true;
                 timer.cancel();
                 answered.accept(response);

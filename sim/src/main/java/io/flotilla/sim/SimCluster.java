@@ -85,6 +85,9 @@ final class SimCluster {
         properties.put("log.cleaner.backoff.ms", "400");
         properties.put("log.cleaner.max.compaction.lag.ms", "2000");
         properties.put("offsets.topic.num.partitions", "1");
+        properties.put("transaction.state.log.num.partitions", "1");
+        properties.put("transaction.state.log.segment.bytes", "16384");
+        properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "300");
         properties.put("group.min.session.timeout.ms", "1000");
         properties.put("group.initial.rebalance.delay.ms", "100");
         properties.put("feature.auto.upgrade.enable", String.valueOf(!holdsLevels));
@@ -196,13 +199,17 @@ final class SimCluster {
                 .orElse(null);
     }
 
-    /** A replica that does not know all that is committed: there is always one while clients write. */
+    /** A replica that does not know all that is committed, or has an undecided transaction: there is always one while clients write. */
     private String behind(Oracle oracle) {
         for (SimBroker broker : brokers) {
             for (Replica replica : broker.broker().replicas().all()) {
                 if (replica.log().committedIndex() < oracle.committed(replica)) {
                     return replica.name() + " on broker " + broker.id() + " knows "
                             + replica.log().committedIndex() + " to be committed, not " + oracle.committed(replica);
+                }
+                if (replica.lastStableOffset() < replica.highWatermark()) {
+                    return "the last stable offset of " + replica.name() + " on broker " + broker.id() + " stands still at "
+                            + replica.lastStableOffset() + ": " + replica.log().producers().openTransactions();
                 }
             }
         }

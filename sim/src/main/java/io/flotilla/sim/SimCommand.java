@@ -94,6 +94,7 @@ public final class SimCommand implements ExtraCommand {
     private final AtomicLong virtualNanos = new AtomicLong();
     private final AtomicLong events = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong committed = new AtomicLong();
 
     @Override
     public Integer call() {
@@ -113,14 +114,15 @@ public final class SimCommand implements ExtraCommand {
         }
         out.printf(
                 "%d of %d seeds passed: %.2f simulated hours in %.1f s (%.2f simulated hours per minute), %d events,"
-                        + " %d records acknowledged%n",
+                        + " %d records acknowledged, %d transactions committed%n",
                 seeds - failed.size(),
                 seeds,
                 hours(),
                 nanos / 1e9,
                 hours() / (nanos / 6e10),
                 events.get(),
-                acknowledged.get());
+                acknowledged.get(),
+                committed.get());
         return failed.isEmpty() ? 0 : 1;
     }
 
@@ -198,6 +200,7 @@ public final class SimCommand implements ExtraCommand {
             virtualNanos.addAndGet(result.virtualNanos());
             events.addAndGet(result.events());
             acknowledged.addAndGet(result.acknowledged());
+            committed.addAndGet(result.committed());
             if (!result.passed()) {
                 failed.put(mine, result);
                 spec.commandLine().getErr().println("seed " + mine + " failed");

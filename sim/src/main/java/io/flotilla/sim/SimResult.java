@@ -10,6 +10,7 @@ import java.util.List;
  * @param events how many things happened
  * @param virtualNanos how long it took by its own time
  * @param acknowledged records that producers were told are kept
+ * @param committed transactions whose commit was acknowledged
  * @param notes the newest notes of the trace, if one was asked for
  */
 record SimResult(
@@ -19,6 +20,7 @@ record SimResult(
         long events,
         long virtualNanos,
         long acknowledged,
+        long committed,
         List<String> notes) {
     boolean passed() {
         return failure == null;

@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Plays one seed: brokers start, topics are made, clients work while faults happen; then everything heals, and the clients must
@@ -29,12 +31,17 @@ final class Simulation {
     private static final int SMALLEST_SEGMENT = 16 << 10;
     private static final String LINEARIZABLE = "odd";
     private static final List<String> TOPICS = List.of("even", LINEARIZABLE);
-    private static final List<String> ALL_TOPICS = List.of("even", LINEARIZABLE, KeyedRecords.TOPIC);
+    private static final List<String> PLAIN_TOPICS = List.of("even", LINEARIZABLE, KeyedRecords.TOPIC);
+    private static final List<String> ALL_TOPICS =
+            Stream.concat(PLAIN_TOPICS.stream(), TransactionWorkload.TOPICS.stream()).toList();
     /** Something is written to them as long as clients work. */
     private static final List<String> WRITTEN = List.of("even", LINEARIZABLE, KeyedRecords.TOPIC, "__consumer_offsets");
 
     private static final List<String> COMPRESSIONS =
             List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd");
+
+    /** Epochs end at 32,766, so the first producer id of each transactional id lasts for a few transactions. */
+    private static final int LATE_EPOCH = 32_760;
 
     private static final long MOST_EVENTS = 20_000_000;
 
@@ -66,7 +73,7 @@ final class Simulation {
         RandomGenerator random = world.newRandom();
         this.taste = world.newRandom();
         this.cachesWrites = taste.nextInt(CACHES_WRITES_ONE_IN) == 0;
-        this.cluster = new SimCluster(options.brokers(), 1 + random.nextInt(2), world, network, oracle, variant);
+        this.cluster = new SimCluster(options.brokers(), 1 + random.nextInt(2), world, network, oracle, taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant);
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
         this.faults =
@@ -108,7 +115,8 @@ final class Simulation {
                 simulation.trace.hash(),
                 simulation.world.happened(),
                 simulation.world.now(),
-                simulation.acknowledged(),
+                simulation.count(event -> event instanceof Event.SendAcknowledged),
+                simulation.count(event -> event instanceof Event.TransactionCommitAnswered end && end.committed()),
                 simulation.trace.notes());
     }
 
@@ -161,14 +169,23 @@ final class Simulation {
             world.after(0, () -> admin.createTopic(topic, configs(topic), () -> made.add(topic)));
         }
         runUntil(() -> made.size() == ALL_TOPICS.size(), BOOT_SECONDS, () -> "topics cannot be made");
+        // A run spends its time mostly on plain batches or mostly on transactions.
+        boolean transactional = taste.nextBoolean();
+        int batchPauseMs = transactional ? 200 : 60;
+        int transactionPauseMs = transactional ? 150 : 800;
+        workloads.add(new TransactionWorkload(
+                new TransactionalApplication.Context(
+                        world, this::newClient, history, oracle, options.brokers(), transactionPauseMs),
+                PARTITIONS));
         for (int i = 1; i <= 2; i++) {
             workloads.add(new ProducerWorkload(
-                    newClient("producer" + i), history, options.brokers(), ALL_TOPICS, PARTITIONS, 60, oracle));
+                    newClient("producer" + i), history, options.brokers(), PLAIN_TOPICS, PARTITIONS, batchPauseMs, oracle));
         }
         workloads.add(
                 new GroupWorkload("group", 2, this::newClient, history, options.brokers(), TOPICS, PARTITIONS, oracle));
         Map<String, Reads> reads = new TreeMap<>();
-        ALL_TOPICS.forEach(
+        TransactionWorkload.TOPICS.forEach(topic -> reads.put(topic, Reads.COMMITTED_ANYWHERE));
+        PLAIN_TOPICS.forEach(
                 topic -> reads.put(topic, topic.equals(LINEARIZABLE) ? Reads.CURRENT_ANYWHERE : Reads.ANYWHERE));
         workloads.add(
                 new ConsumerWorkload(newClient("consumer"), history, options.brokers(), reads, PARTITIONS, oracle));
@@ -177,7 +194,7 @@ final class Simulation {
 
     private List<CreateTopicsRequest.Config> configs(String topic) {
         List<CreateTopicsRequest.Config> configs =
-                new ArrayList<>(KeyedRecords.isKeyed(topic) ? KeyedRecords.CONFIGS : List.of());
+                new ArrayList<>(KeyedRecords.configs(topic));
         configs.add(new CreateTopicsRequest.Config(
                 "follower.read", topic.equals(LINEARIZABLE) ? "linearizable" : "committed"));
         configs.add(new CreateTopicsRequest.Config(
@@ -213,9 +230,9 @@ final class Simulation {
         return move != null ? move : cluster.unfinished(oracle);
     }
 
-    private long acknowledged() {
+    private long count(Predicate<Event> wanted) {
         return history.entries().stream()
-                .filter(entry -> entry.event() instanceof Event.SendAcknowledged)
+                .filter(entry -> wanted.test(entry.event()))
                 .count();
     }
 

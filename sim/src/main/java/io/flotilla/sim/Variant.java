@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.replica.Rules;
+import io.flotilla.broker.txn.TransactionRules;
 import io.flotilla.log.fs.FileSystem;
 import java.util.function.UnaryOperator;
 
@@ -16,4 +17,11 @@ record Variant(Rules rules, UnaryOperator<FileSystem> disk, double mostDrift) {
     static final double SAFE_DRIFT = 0.04;
 
     static final Variant RIGHT = new Variant(Rules.ALL, UnaryOperator.identity(), SAFE_DRIFT);
+
+    /** The same brokers with another first epoch for transactional ids, unless their coordinator is what is wrong. */
+    Variant startingAtEpoch(int epoch) {
+        return rules.transactions() == TransactionRules.TRANSACTIONS
+                ? new Variant(rules.withTransactions(TransactionRules.startingAtEpoch(epoch)), disk, mostDrift)
+                : this;
+    }
 }

@@ -1,5 +1,8 @@
 package io.flotilla.log;
 
+import io.flotilla.log.snapshot.InvalidSnapshotException;
+import io.flotilla.log.snapshot.Snapshot;
+
 /** The log with one rule broken each, for the simulator to catch. In this package because only it can break them. */
 public final class WrongLog {
     private WrongLog() {}
@@ -8,6 +11,26 @@ public final class WrongLog {
         @Override
         long forgetSequencesFrom(long cutIndex) {
             return Long.MAX_VALUE;
+        }
+    };
+
+    public static final LogRules MARKER_COMPACTED_TOO_EARLY = new LogRules() {
+        @Override
+        long markersBelow(long offsetEverywhere) {
+            return Long.MAX_VALUE;
+        }
+    };
+
+    public static final LogRules ABORTED_RANGES_MISSING_FROM_SNAPSHOT = new LogRules() {
+        @Override
+        byte[] encode(Snapshot snapshot) {
+            try {
+                Snapshot copy = Snapshot.decode(snapshot.encode());
+                copy.producers().transactions().forgetAbortedBelow(Long.MAX_VALUE);
+                return copy.encode();
+            } catch (InvalidSnapshotException e) {
+                throw new AssertionError(e);
+            }
         }
     };
 

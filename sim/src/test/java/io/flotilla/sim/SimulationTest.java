@@ -21,6 +21,7 @@ class SimulationTest {
         SimResult result = Simulation.run(HEALTHY);
         assertThat(result.failure()).as(String.join("\n", result.notes())).isNull();
         assertThat(result.acknowledged()).isGreaterThan(100);
+        assertThat(result.committed()).isGreaterThan(2);
     }
 
     @Test

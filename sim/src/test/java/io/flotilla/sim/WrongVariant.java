@@ -3,6 +3,7 @@ package io.flotilla.sim;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.broker.replica.WrongServing;
+import io.flotilla.broker.txn.WrongCoordinator;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.WrongLog;
 import io.flotilla.log.fs.FileSystem;
@@ -40,7 +41,13 @@ enum WrongVariant {
     FETCH_BEYOND_THE_HIGH_WATERMARK(WrongServing.FETCH_BEYOND_THE_HIGH_WATERMARK),
     ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.ACKNOWLEDGED_BEFORE_COMMIT),
     REPETITION_ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.REPETITION_ACKNOWLEDGED_BEFORE_COMMIT),
-    SEQUENCES_NOT_CHECKED(WrongServing.SEQUENCES_NOT_CHECKED);
+    SEQUENCES_NOT_CHECKED(WrongServing.SEQUENCES_NOT_CHECKED),
+    MARKERS_BEFORE_PREPARE_COMMITS(
+            Rules.ALL.withTransactions(WrongCoordinator.MARKERS_BEFORE_PREPARE_COMMITS), UnaryOperator.identity()),
+    LATE_BATCH_NOT_CHECKED(WrongServing.LATE_BATCH_NOT_CHECKED),
+    STABLE_OFFSET_AHEAD(WrongServing.STABLE_OFFSET_AHEAD),
+    ABORTED_RANGES_MISSING_FROM_SNAPSHOT(WrongLog.ABORTED_RANGES_MISSING_FROM_SNAPSHOT),
+    MARKER_COMPACTED_TOO_EARLY(WrongLog.MARKER_COMPACTED_TOO_EARLY);
 
     private static final Set<WrongVariant> SHOW_SOON = EnumSet.of(
             FOLLOWER_ACKNOWLEDGES_WHAT_IT_DID_NOT_VERIFY,
@@ -52,7 +59,9 @@ enum WrongVariant {
             DIRECTORIES_NOT_SYNCED,
             FETCH_BEYOND_THE_HIGH_WATERMARK,
             ACKNOWLEDGED_BEFORE_COMMIT,
-            SEQUENCES_NOT_CHECKED);
+            SEQUENCES_NOT_CHECKED,
+            STABLE_OFFSET_AHEAD,
+            ABORTED_RANGES_MISSING_FROM_SNAPSHOT);
 
     final Variant variant;
 

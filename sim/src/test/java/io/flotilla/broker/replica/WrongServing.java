@@ -32,6 +32,20 @@ public final class WrongServing {
         }
     };
 
+    public static final ServingRules LATE_BATCH_NOT_CHECKED = new ServingRules() {
+        @Override
+        boolean checksLateBatches() {
+            return false;
+        }
+    };
+
+    public static final ServingRules STABLE_OFFSET_AHEAD = new ServingRules() {
+        @Override
+        long lastStableOffset(long stable, long highWatermark) {
+            return highWatermark;
+        }
+    };
+
     public static final ServingRules SEQUENCES_NOT_CHECKED = new ServingRules() {
         @Override
         boolean checksSequences() {
