@@ -192,7 +192,9 @@ final class Facts {
     boolean mayBeCompacted(long offset, String key) {
         Keyed record = keyed.get(key);
         return record != null
-                && (record.tombstone() || outcome(key) != Outcome.COMMITTED || newest().get(record.compactionKey()).offset() > offset);
+                && (record.tombstone()
+                        || outcome(key) != Outcome.COMMITTED
+                        || newest().get(record.compactionKey()).offset() > offset);
     }
 
     /** Before the event with this number the log began at this offset at the latest. */

@@ -44,7 +44,9 @@ final class ReplicaCheck implements Check {
         TreeMap<Long, Stored> all = new TreeMap<>(ofFirst.subMap(from, to));
         all.putAll(ofOther.subMap(from, to));
         Map<String, Stored> newest = new HashMap<>();
-        all.values().stream().filter(record -> record.visibility() != Visibility.ABORTED).forEach(record -> newest.put(record.compactionKey(), record));
+        all.values().stream()
+                .filter(record -> record.visibility() != Visibility.ABORTED)
+                .forEach(record -> newest.put(record.compactionKey(), record));
         for (long offset : all.keySet()) {
             Stored one = ofFirst.get(offset);
             Stored two = ofOther.get(offset);
@@ -64,7 +66,9 @@ final class ReplicaCheck implements Check {
     /** Whether compaction may have removed a record from one of two replicas already. */
     private static boolean mayBeCompacted(Stored record, Map<String, Stored> newest) {
         return record.compactionKey() != null
-                && (record.tombstone() || record.visibility() == Visibility.ABORTED || newest.get(record.compactionKey()).offset() > record.offset());
+                && (record.tombstone()
+                        || record.visibility() == Visibility.ABORTED
+                        || newest.get(record.compactionKey()).offset() > record.offset());
     }
 
     private static TreeMap<Long, Stored> byOffset(ReplicaLog replica) {

@@ -49,7 +49,8 @@ final class TransformCheck implements Check {
                     && !possiblyCommitted.contains(record.key())) {
                 report.add(
                         Kind.MISSING_OUTPUT,
-                        record.key() + " at " + record.offset() + " has no output, but offset " + lastCommitted + " has");
+                        record.key() + " at " + record.offset() + " has no output, but offset " + lastCommitted
+                                + " has");
             }
         }
     }

@@ -29,7 +29,9 @@ final class CommittedBatches {
         while (!ahead.isEmpty() && ahead.element().firstOffset() <= batch.lastOffset()) {
             aborting.add(ahead.remove().producerId());
         }
-        if (TransactionMarker.is(batch) && batch.recordCount() > 0 && !TransactionMarker.parse(batch).commit()) {
+        if (TransactionMarker.is(batch)
+                && batch.recordCount() > 0
+                && !TransactionMarker.parse(batch).commit()) {
             aborting.remove(batch.producerId());
         }
         return !batch.isControl() && !(batch.isTransactional() && aborting.contains(batch.producerId()));

@@ -88,7 +88,8 @@ final class Copier implements TransactionJob {
     }
 
     @Override
-    public void write(TransactionalProducer producer, boolean concluding, long deliveryTimeoutMs, Consumer<Status> done) {
+    public void write(
+            TransactionalProducer producer, boolean concluding, long deliveryTimeoutMs, Consumer<Status> done) {
         List<String> keys = new ArrayList<>();
         long next = 0;
         while (!buffered.isEmpty() && keys.size() < MAX_RECORDS) {
@@ -98,13 +99,14 @@ final class Copier implements TransactionJob {
             next = read.offset() + 1;
         }
         long offset = next;
-        producer.send(List.of(new Write(output, keys, KeyedRecords.unique(output, keys))), deliveryTimeoutMs, status -> {
-            if (status == Status.OK) {
-                producer.sendOffset(GROUP, input, offset, done);
-            } else {
-                done.accept(status);
-            }
-        });
+        producer.send(
+                List.of(new Write(output, keys, KeyedRecords.unique(output, keys))), deliveryTimeoutMs, status -> {
+                    if (status == Status.OK) {
+                        producer.sendOffset(GROUP, input, offset, done);
+                    } else {
+                        done.accept(status);
+                    }
+                });
     }
 
     @Override
@@ -116,7 +118,8 @@ final class Copier implements TransactionJob {
     public @Nullable String unfinished() {
         return reader.isRunning() && reader.position() >= oracle.highWatermark(input)
                 ? null
-                : "has read " + input + " up to " + reader.position() + ": " + reader.trouble() + "; " + group.trouble();
+                : "has read " + input + " up to " + reader.position() + ": " + reader.trouble() + "; "
+                        + group.trouble();
     }
 
     @Override

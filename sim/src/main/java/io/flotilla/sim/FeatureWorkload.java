@@ -7,7 +7,6 @@ import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,9 +63,10 @@ final class FeatureWorkload implements Workload {
         UpdateFeaturesRequest request = UpdateFeaturesRequest.builder()
                 .featureUpdates(Stream.of(Feature.FORMAT, Feature.TRANSACTIONS)
                         .map(feature -> UpdateFeaturesRequest.Update.builder()
-                        .feature(feature.title())
-                        .maxVersionLevel((short) feature.highest())
-                        .build()).toList())
+                                .feature(feature.title())
+                                .maxVersionLevel((short) feature.highest())
+                                .build())
+                        .toList())
                 .build();
         client.call(1 + random.nextInt(brokers), request, UpdateFeaturesResponse.class, TIMEOUT_MS, response -> {
             if (response != null && response.errorCode() == ErrorCode.NONE.code()) {

@@ -156,7 +156,8 @@ final class Oracle {
         }
         before.highWatermark =
                 notBack(machine, replica, "high watermark", before.highWatermark, replica.highWatermark());
-        before.lastStable = notBack(machine, replica, "last stable offset", before.lastStable, replica.lastStableOffset());
+        before.lastStable =
+                notBack(machine, replica, "last stable offset", before.lastStable, replica.lastStableOffset());
         if (before.lastStable > before.highWatermark) {
             world.fail(where(machine, replica) + ": the last stable offset is above the high watermark", null);
         }

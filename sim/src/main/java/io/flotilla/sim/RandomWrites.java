@@ -31,7 +31,8 @@ final class RandomWrites implements TransactionJob {
     }
 
     @Override
-    public void write(TransactionalProducer producer, boolean concluding, long deliveryTimeoutMs, Consumer<Status> done) {
+    public void write(
+            TransactionalProducer producer, boolean concluding, long deliveryTimeoutMs, Consumer<Status> done) {
         int count = concluding ? partitions.size() : 1 + random.nextInt(MAX_BATCHES);
         List<Write> writes = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -31,9 +31,9 @@ final class SimCluster {
     private final int snapshotIntervalMs;
 
     private final MetadataOracle metadata;
+    private final Metrics metrics = new Metrics();
 
     SimCluster(int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant) {
-        Metrics metrics = new Metrics();
         RandomGenerator random = world.newRandom();
         boolean prompt = random.nextBoolean();
         int leaseMs = random.nextBoolean() ? 0 : 100 << random.nextInt(5);
@@ -111,6 +111,11 @@ final class SimCluster {
     /** Whether feature levels rise only on request. */
     boolean holdsLevels() {
         return holdsLevels;
+    }
+
+    /** How many transactions partition leaders have ended on their own. Only an unsafe recovery may make that necessary. */
+    long hangingTransactionsEnded() {
+        return metrics.counter("flotilla_transactions_hanging_ended", "unused").value();
     }
 
     int size() {
@@ -208,8 +213,9 @@ final class SimCluster {
                             + replica.log().committedIndex() + " to be committed, not " + oracle.committed(replica);
                 }
                 if (replica.lastStableOffset() < replica.highWatermark()) {
-                    return "the last stable offset of " + replica.name() + " on broker " + broker.id() + " stands still at "
-                            + replica.lastStableOffset() + ": " + replica.log().producers().openTransactions();
+                    return "the last stable offset of " + replica.name() + " on broker " + broker.id()
+                            + " stands still at " + replica.lastStableOffset() + ": "
+                            + replica.log().producers().openTransactions();
                 }
             }
         }

@@ -29,6 +29,7 @@ final class SimConnection implements Connection {
     private final Queue<byte[]> stuck = new ArrayDeque<>();
 
     private SimConnection other;
+    private boolean accepted;
     private long lastArrival;
     private long pendingBytes;
     private boolean full;
@@ -48,6 +49,12 @@ final class SimConnection implements Connection {
     static void join(SimConnection one, SimConnection two) {
         one.other = two;
         two.other = one;
+        two.accepted = true;
+    }
+
+    /** Whether the other end has dialed. */
+    boolean isAccepted() {
+        return accepted;
     }
 
     String host() {

@@ -23,6 +23,9 @@ final class SimNetwork {
     private static final long USUAL_DELAY = 200_000;
     private static final long CONNECT_TIMEOUT = 5 * SimWorld.SECOND;
 
+    /** Ends the name of a way that is blocked for responses only. */
+    private static final String RESPONSES = " responses";
+
     private final SimWorld world;
     private final RandomGenerator random;
     /** Who accepts connections at an address, {@code host:port}. */
@@ -75,6 +78,11 @@ final class SimNetwork {
         blocked.add(from + ">" + to);
     }
 
+    /** Blocks only what a host sends on the connections that another one has dialed. */
+    void blockResponses(String from, String to) {
+        blocked.add(from + ">" + to + RESPONSES);
+    }
+
     void unblockAll() {
         blocked.clear();
         List.copyOf(connections).forEach(SimConnection::unblocked);
@@ -85,7 +93,10 @@ final class SimNetwork {
     }
 
     boolean isBlocked(SimConnection from) {
-        return !blocked.isEmpty() && isBlocked(from.host(), from.other().host());
+        return !blocked.isEmpty()
+                && (isBlocked(from.host(), from.other().host())
+                        || from.isAccepted()
+                                && isBlocked(from.host(), from.other().host() + RESPONSES));
     }
 
     private boolean isBlocked(String from, String to) {

@@ -32,8 +32,9 @@ final class Simulation {
     private static final String LINEARIZABLE = "odd";
     private static final List<String> TOPICS = List.of("even", LINEARIZABLE);
     private static final List<String> PLAIN_TOPICS = List.of("even", LINEARIZABLE, KeyedRecords.TOPIC);
-    private static final List<String> ALL_TOPICS =
-            Stream.concat(PLAIN_TOPICS.stream(), TransactionWorkload.TOPICS.stream()).toList();
+    private static final List<String> ALL_TOPICS = Stream.concat(
+                    PLAIN_TOPICS.stream(), TransactionWorkload.TOPICS.stream())
+            .toList();
     /** Something is written to them as long as clients work. */
     private static final List<String> WRITTEN = List.of("even", LINEARIZABLE, KeyedRecords.TOPIC, "__consumer_offsets");
 
@@ -73,7 +74,13 @@ final class Simulation {
         RandomGenerator random = world.newRandom();
         this.taste = world.newRandom();
         this.cachesWrites = taste.nextInt(CACHES_WRITES_ONE_IN) == 0;
-        this.cluster = new SimCluster(options.brokers(), 1 + random.nextInt(2), world, network, oracle, taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant);
+        this.cluster = new SimCluster(
+                options.brokers(),
+                1 + random.nextInt(2),
+                world,
+                network,
+                oracle,
+                taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant);
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
         this.faults =
@@ -146,6 +153,9 @@ final class Simulation {
         if (!violations.isEmpty()) {
             throw new SimulationFailure(Violation.report(violations, 5), null);
         }
+        if (cluster.hangingTransactionsEnded() > 0) {
+            throw new SimulationFailure("a transaction hung, and its partition's leader had to end it", null);
+        }
     }
 
     /** While one disk hangs, and nothing else is the matter, other brokers lead, and clients get everything done. */
@@ -179,7 +189,13 @@ final class Simulation {
                 PARTITIONS));
         for (int i = 1; i <= 2; i++) {
             workloads.add(new ProducerWorkload(
-                    newClient("producer" + i), history, options.brokers(), PLAIN_TOPICS, PARTITIONS, batchPauseMs, oracle));
+                    newClient("producer" + i),
+                    history,
+                    options.brokers(),
+                    PLAIN_TOPICS,
+                    PARTITIONS,
+                    batchPauseMs,
+                    oracle));
         }
         workloads.add(
                 new GroupWorkload("group", 2, this::newClient, history, options.brokers(), TOPICS, PARTITIONS, oracle));
@@ -193,8 +209,7 @@ final class Simulation {
     }
 
     private List<CreateTopicsRequest.Config> configs(String topic) {
-        List<CreateTopicsRequest.Config> configs =
-                new ArrayList<>(KeyedRecords.configs(topic));
+        List<CreateTopicsRequest.Config> configs = new ArrayList<>(KeyedRecords.configs(topic));
         configs.add(new CreateTopicsRequest.Config(
                 "follower.read", topic.equals(LINEARIZABLE) ? "linearizable" : "committed"));
         configs.add(new CreateTopicsRequest.Config(

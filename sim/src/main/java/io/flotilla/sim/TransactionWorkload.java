@@ -45,7 +45,10 @@ final class TransactionWorkload implements Workload {
                 .toList();
         for (int i = 1; i <= PRODUCERS; i++) {
             applications.add(new TransactionalApplication(
-                    "writer" + i, context, (own, directory) -> new RandomWrites(partitions, own.process().newGenerator())));
+                    "writer" + i,
+                    context,
+                    (own, directory) ->
+                            new RandomWrites(partitions, own.process().newGenerator())));
         }
         Partition input = new Partition(PLAIN, 0);
         Partition output = new Partition(KeyedRecords.TRANSACTIONAL_TOPIC, 0);

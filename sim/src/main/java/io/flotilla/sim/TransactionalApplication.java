@@ -54,7 +54,12 @@ final class TransactionalApplication {
      * @param pauseMs the mean time between the beginnings of two transactions
      */
     record Context(
-            SimWorld world, Function<String, SimClient> clients, History history, Oracle oracle, int brokers, int pauseMs) {}
+            SimWorld world,
+            Function<String, SimClient> clients,
+            History history,
+            Oracle oracle,
+            int brokers,
+            int pauseMs) {}
 
     private final String name;
     private final Context context;

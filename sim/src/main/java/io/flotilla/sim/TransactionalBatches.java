@@ -93,7 +93,8 @@ final class TransactionalBatches {
     void abandon(String reason) {
         for (Batch batch : unacknowledged) {
             for (String key : batch.write().keys()) {
-                history.add(new Event.SendIndeterminate(client.name(), batch.write().partition(), key, reason));
+                history.add(
+                        new Event.SendIndeterminate(client.name(), batch.write().partition(), key, reason));
             }
         }
         unacknowledged.clear();
@@ -121,7 +122,10 @@ final class TransactionalBatches {
                 directory.forget(partition);
                 retry(batch, "no response");
             } else {
-                answered(batch, isNext, response.responses().get(0).partitionResponses().get(0));
+                answered(
+                        batch,
+                        isNext,
+                        response.responses().get(0).partitionResponses().get(0));
             }
         });
     }
@@ -181,9 +185,11 @@ final class TransactionalBatches {
     private ByteBuf encode(Batch batch) {
         Write write = batch.write();
         try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
-            builder.producer(writer.producerId(), writer.epoch(), batch.sequence()).transactional();
+            builder.producer(writer.producerId(), writer.epoch(), batch.sequence())
+                    .transactional();
             if (write.keyed().isEmpty()) {
-                write.keys().forEach(key -> builder.append(batch.timestamp(), key.getBytes(StandardCharsets.UTF_8), VALUE));
+                write.keys()
+                        .forEach(key -> builder.append(batch.timestamp(), key.getBytes(StandardCharsets.UTF_8), VALUE));
             } else {
                 write.keyed().forEach(record -> KeyedRecords.append(builder, batch.timestamp(), record, VALUE));
             }

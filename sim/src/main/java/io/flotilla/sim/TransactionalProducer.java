@@ -141,7 +141,11 @@ final class TransactionalProducer {
     private void nextEpoch(Consumer<Status> done) {
         InitProducerIdRequest request = new InitProducerIdRequest(id, settings.timeoutMs(), producerId, epoch);
         coordinator.call(
-                request, INIT_PRODUCER_ID_VERSION, InitProducerIdResponse.class, InitProducerIdResponse::errorCode, answer -> {
+                request,
+                INIT_PRODUCER_ID_VERSION,
+                InitProducerIdResponse.class,
+                InitProducerIdResponse::errorCode,
+                answer -> {
                     if (answer.error() == ErrorCode.NONE) {
                         adopt(answer.response().producerId(), answer.response().producerEpoch());
                     }
@@ -151,7 +155,8 @@ final class TransactionalProducer {
 
     private void adopt(long newId, short newEpoch) {
         if (newEpoch < 0 || newEpoch == Short.MAX_VALUE || (newId == producerId && newEpoch <= epoch)) {
-            client.world().fail(client.name() + " got epoch " + newEpoch + " of producer " + newId + " after " + epoch, null);
+            client.world()
+                    .fail(client.name() + " got epoch " + newEpoch + " of producer " + newId + " after " + epoch, null);
         }
         if (newId != producerId) {
             client.world().note(client.name() + " is " + id + ", producer " + newId + ", " + settings.protocol());
@@ -284,21 +289,25 @@ final class TransactionalProducer {
 
     private void end(boolean commit, Consumer<Status> done) {
         EndTxnRequest request = new EndTxnRequest(id, producerId, epoch, commit);
-        coordinator.call(request, settings.protocol().version, EndTxnResponse.class, EndTxnResponse::errorCode, answer -> {
-            boolean succeeded = answer.error() == ErrorCode.NONE;
-            if (commit && (succeeded || !answer.retried())) {
-                history.add(new Event.TransactionCommitAnswered(transaction(), succeeded));
-            }
-            if (succeeded && client.world().trace().isReadable()) {
-                client.world().trace().say(
-                        client.world().now(), transaction() + (commit ? " commits" : " aborts") + " in epoch " + epoch);
-            }
-            exposed |= !v2 && answer.inFlight();
-            if (succeeded && v2) {
-                adopt(answer.response().producerId(), answer.response().producerEpoch());
-            }
-            done.accept(status("EndTxn", answer.error()));
-        });
+        coordinator.call(
+                request, settings.protocol().version, EndTxnResponse.class, EndTxnResponse::errorCode, answer -> {
+                    boolean succeeded = answer.error() == ErrorCode.NONE;
+                    if (commit && (succeeded || !answer.retried())) {
+                        history.add(new Event.TransactionCommitAnswered(transaction(), succeeded));
+                    }
+                    if (succeeded && client.world().trace().isReadable()) {
+                        client.world()
+                                .trace()
+                                .say(
+                                        client.world().now(),
+                                        transaction() + (commit ? " commits" : " aborts") + " in epoch " + epoch);
+                    }
+                    exposed |= !v2 && answer.inFlight();
+                    if (succeeded && v2) {
+                        adopt(answer.response().producerId(), answer.response().producerEpoch());
+                    }
+                    done.accept(status("EndTxn", answer.error()));
+                });
     }
 
     /** Ends the instance at once; what it has sent may still arrive. */

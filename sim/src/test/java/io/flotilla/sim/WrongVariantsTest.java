@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.check.Violation;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -29,6 +31,14 @@ class WrongVariantsTest {
                 .filter(variant -> names.contains("all")
                         || names.contains(variant.name())
                         || ASKED_FOR.isEmpty() && variant.showsSoon());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void isCaughtInItsScenario(TransactionScenario scenario) {
+        assertThat(scenario.run(scenario.wrong.variant, TransactionalProducer.Protocol.V1))
+                .extracting(Violation::kind)
+                .contains(scenario.finding);
     }
 
     @ParameterizedTest

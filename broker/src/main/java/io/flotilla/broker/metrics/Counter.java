@@ -17,4 +17,8 @@ public final class Counter {
     public void add(long amount) {
         point.inc(amount);
     }
+
+    public long value() {
+        return point.getLongValue();
+    }
 }
