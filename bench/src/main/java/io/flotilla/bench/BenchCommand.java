@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
             "",
             "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory, one system at a time,"
                     + " in turns A-B-B-A. Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about 17 minutes; with --systems flotilla,kafka,kafka-fsync about 25."
+                    + " takes about 23 minutes; with --systems flotilla,kafka,kafka-fsync about 34."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -41,7 +41,7 @@ public final class BenchCommand implements ExtraCommand {
             paramLabel = "LIST",
             description =
                     "What to measure, with commas between: all, or produce_1k, produce_100b, latency_1k, consume_1k, end_to_end,"
-                            + " spread_300, lagging_readers, idle_1000, failover (default: ${DEFAULT-VALUE}).")
+                            + " spread_300, lagging_readers, transactions_1, transactions_16, idle_1000, failover (default: ${DEFAULT-VALUE}).")
     private String workloads = "all";
 
     @Option(

@@ -71,6 +71,16 @@ public enum Workload {
                     Metric.less("p99_ratio", "with to without"),
                     Metric.more("read_mb_s", "MB/s")),
             LaggingReaders::measure),
+    TRANSACTIONS_1(
+            "transactions_1",
+            "one producer commits transactions of 10 records of 1 KB over 4 partitions, one after another",
+            Transactions.METRICS,
+            target -> Transactions.measure(target, 1)),
+    TRANSACTIONS_16(
+            "transactions_16",
+            "the same from 16 producers",
+            Transactions.METRICS,
+            target -> Transactions.measure(target, 16)),
     IDLE_1000(
             "idle_1000",
             "1,000 partitions created and left alone",
@@ -135,6 +145,7 @@ public enum Workload {
             case PRODUCE_1K -> 7 * scale;
             case PRODUCE_100B -> 3 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
+            case TRANSACTIONS_16 -> 4 * Math.min(1, 2 * scale);
             default -> 0;
         };
     }

@@ -1,0 +1,29 @@
+package io.flotilla.bench.load;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** How many small transactions producers commit, and how long a commit takes. */
+@NullMarked
+final class Transactions {
+    static final int PARTITIONS = 4;
+
+    static final List<Metric> METRICS = List.of(
+            Metric.more("commits_s", "1/s", 2.0, Double.NaN),
+            Metric.less("commit_p50_ms", "ms"),
+            Metric.less("commit_p99_ms", "ms", 0.5, Double.NaN));
+
+    private static final int SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = 300;
+
+    private Transactions() {}
+
+    static Map<String, Double> measure(Target target, int producers) throws IOException {
+        String topic = "bench-transactions-" + producers;
+        target.cluster().createTopic(topic, PARTITIONS);
+        target.onMeasured().begin();
+        return target.run(TransactionLoad.class, TIMEOUT_SECONDS, topic, producers, target.seconds(SECONDS, 2));
+    }
+}
