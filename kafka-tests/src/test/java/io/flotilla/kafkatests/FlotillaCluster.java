@@ -67,6 +67,10 @@ final class FlotillaCluster implements ClusterInstance {
                 .toList();
         nodes.forEach(Node::start);
         waitForReadyBrokers();
+        if (TransactionVersion.isFixed(config)) {
+            TransactionVersion.raise(this);
+            ensureConsistentMetadata();
+        }
     }
 
     @Override

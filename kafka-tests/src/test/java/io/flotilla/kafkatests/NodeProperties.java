@@ -60,6 +60,7 @@ final class NodeProperties {
         properties.put("metrics.listener", HOST + ":0");
         properties.put("num.network.threads", "1");
         properties.put("log.cleaner.dedupe.buffer.size", String.valueOf(2 << 20));
+        properties.put("feature.auto.upgrade.enable", String.valueOf(!TransactionVersion.isFixed(cluster)));
         properties.putAll(cluster.serverProperties());
         properties.putAll(cluster.perServerOverrideProperties().getOrDefault(id, Map.of()));
         properties.keySet().removeAll(MISTAKES);
