@@ -4,6 +4,7 @@
 //   kafkajs_client.js BOOTSTRAP produce TOPIC COUNT COMPRESSION    key<i>, value<i>; COMPRESSION: none, gzip
 //   kafkajs_client.js BOOTSTRAP group TOPIC COUNT GROUP            as a group's member; commits, prints the values
 //   kafkajs_client.js BOOTSTRAP offsets TOPIC                      prints partition, first and next offset
+//   kafkajs_client.js BOOTSTRAP transactions TOPIC                 commits and aborts, with offsets of the group TOPIC
 const { Kafka, CompressionTypes, logLevel } = require('kafkajs')
 
 const commands = {
@@ -55,6 +56,23 @@ const commands = {
       }).catch(reject)
     })
     await consumer.disconnect()
+  },
+
+  async transactions(kafka, topic) {
+    const producer = kafka.producer({ transactionalId: topic, maxInFlightRequests: 1, idempotent: true })
+    await producer.connect()
+    const steps = [['first', '1'], ['second'], ['aborted', '3'], ['last']]
+    for (const [value, offset] of steps) {
+      const transaction = await producer.transaction()
+      await transaction.send({ topic, messages: [{ value }] })
+      if (offset) {
+        await transaction.sendOffsets({
+          consumerGroupId: topic, topics: [{ topic, partitions: [{ partition: 0, offset }] }],
+        })
+      }
+      await (value === 'aborted' ? transaction.abort() : transaction.commit())
+    }
+    await producer.disconnect()
   },
 
   async offsets(kafka, topic) {

@@ -74,6 +74,17 @@ final class KafkaJsTest {
         assertThat(node(clients, "offsets", "kafkajs-group").output().strip()).isEqualTo("0 0 10");
     }
 
+    @Test
+    void commitsAndAbortsTransactionsWithOffsets(Clients clients) throws Exception {
+        String name = "kafkajs-transactions";
+        clients.createTopic(name, 1);
+        node(clients, "transactions", name);
+        assertThat(CommittedReader.values(clients, name)).containsExactly("first", "second", "last");
+        assertThat(node(clients, "group", name, "2", name).lines())
+                .as("from the committed offset on, without the aborted record")
+                .containsExactly("second", "last");
+    }
+
     static Command.Result node(Clients clients, String... words) {
         return Command.of("node", "kafkajs_client.js", clients.bootstrap())
                 .and(words)

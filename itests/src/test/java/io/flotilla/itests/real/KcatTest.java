@@ -82,13 +82,19 @@ final class KcatTest {
     }
 
     @Test
-    void aTransactionalProducerIsToldAtOnceThatThereAreNone(Clients clients) throws Exception {
-        Command.Result refused = kcat(clients)
-                .and("-P", "-t", "kcat-transactional", "-X", "transactional.id=kcat")
-                .reading(List.of("value"))
-                .run();
-        assertThat(refused.exit()).isNotZero();
-        assertThat(refused.errors()).contains("transactions are not supported");
+    void commitsATransactionAndSkipsAnAbortedOne(Clients clients) throws Exception {
+        String topic = "kcat-transactions";
+        clients.createTopic(topic, 1);
+        Command.Result produced = kcat(clients)
+                .and("-P", "-t", topic, "-X", "transactional.id=kcat")
+                .reading(List.of("one", "two"))
+                .run()
+                .orFail();
+        assertThat(produced.errors()).contains("Transaction successfully committed");
+        TransactionTest.commitAbortCommit(clients, topic);
+        Command consume = kcat(clients).and("-C", "-t", topic, "-o", "beginning", "-q");
+        assertThat(consume.and("-c", "4", "-X", "isolation.level=read_committed").run().orFail().lines())
+                .containsExactly("one", "two", "committed", "last");
     }
 
     private static Command kcat(Clients clients) {

@@ -14,13 +14,14 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 final class SharedCluster implements ParameterResolver, AfterAllCallback {
     private static final Namespace NAMESPACE = Namespace.create(SharedCluster.class);
+    private static final Map<String, String> PROPERTIES = Map.of("transaction.state.log.num.partitions", "5");
 
     private static ProcessCluster cluster(ExtensionContext context) {
         return context.getRoot()
                 .getStore(NAMESPACE)
                 .getOrComputeIfAbsent(
                         "cluster",
-                        key -> ProcessCluster.start(3, TestDirectory.empty("shared"), Map.of()),
+                        key -> ProcessCluster.start(3, TestDirectory.empty("shared"), PROPERTIES),
                         ProcessCluster.class);
     }
 

@@ -58,6 +58,23 @@ final class StreamsTest {
         }
     }
 
+    @Test
+    void exactlyOnceWritesEachCountOnce(Clients clients) throws Exception {
+        clients.createTopic("exact-input", 1);
+        clients.createTopic("exact-counts", 2);
+        clients.produce(new TopicPartition("exact-input", 0), Clients.numbered("", LINES));
+        try (ExactCounter counter = new ExactCounter(clients, "exact-input", "exact-counts");
+                CommittedReader reader = new CommittedReader(clients, "exact-counts")) {
+            Await.until("all counts are committed", () -> {
+                counter.assertNotFailed();
+                reader.poll();
+                return reader.records("exact-counts").size() >= LINES;
+            });
+            reader.readToEnd();
+            ExactCounter.assertExact(reader.records("exact-counts"), LINES);
+        }
+    }
+
     /** Starts the application with no state of its own. */
     private static KafkaStreams start(Clients clients, String name) {
         Properties settings = new Properties();

@@ -1,0 +1,80 @@
+package io.flotilla.itests.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
+
+/**
+ * A Kafka Streams application with {@code exactly_once_v2}. It counts values by their last character, through a repartition topic and
+ * a store with a changelog, and writes one count for each input record. It starts with no local state.
+ */
+final class ExactCounter implements AutoCloseable {
+    private final KafkaStreams application;
+    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+
+    /** Starts the application, whose id is the output topic's name. */
+    ExactCounter(Clients clients, String input, String output) {
+        Properties settings = new Properties();
+        settings.put(StreamsConfig.APPLICATION_ID_CONFIG, output);
+        settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, clients.bootstrap());
+        settings.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
+        settings.put(
+                StreamsConfig.STATE_DIR_CONFIG,
+                TestDirectory.empty("streams-" + output).toString());
+        settings.put(
+                StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG,
+                BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
+        settings.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
+        settings.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
+        settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>stream(input)
+                .groupBy((key, value) -> value.substring(value.length() - 1))
+                .count()
+                .toStream()
+                .mapValues(count -> Long.toString(count))
+                .to(output);
+        application = new KafkaStreams(builder.build(), settings);
+        application.setUncaughtExceptionHandler(e -> {
+            failure.set(e);
+            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+        });
+        application.start();
+    }
+
+    /** Fails unless the output has one record for each input record, and each key's counts are 1, 2, 3 and so on. */
+    static void assertExact(List<ConsumerRecord<String, String>> output, int inputRecords) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (ConsumerRecord<String, String> record : output) {
+            assertThat(record.value())
+                    .as("the count of %s at offset %d of partition %d", record.key(), record.offset(), record.partition())
+                    .isEqualTo(counts.merge(record.key(), 1, Integer::sum).toString());
+        }
+        assertThat(output.size()).as("counts written").isEqualTo(inputRecords);
+    }
+
+    void assertNotFailed() {
+        if (failure.get() != null) {
+            throw new AssertionError("Kafka Streams has stopped", failure.get());
+        }
+    }
+
+    @Override
+    public void close() {
+        application.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
+                .withTimeout(Duration.ofSeconds(30)));
+    }
+}

@@ -1,0 +1,41 @@
+package io.flotilla.itests.real;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The client programs in {@code itests/programs}, each with its own class path. Maven builds them on first use. */
+final class Program {
+    private static boolean built;
+
+    private Program() {}
+
+    /** Returns the command that runs a main class with the classes and libraries of one module. */
+    static Command of(String module, String main) throws IOException {
+        build();
+        Path target = Path.of("target", "programs", module).toAbsolutePath();
+        return Command.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + TestDirectory.empty(module + "-temporary"),
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+                "-cp",
+                target.resolve("classes") + File.pathSeparator + Files.readString(target.resolve("libraries")),
+                main);
+    }
+
+    private static synchronized void build() {
+        if (!built) {
+            Command.of("mvn", "-B", "-q", "compile", "dependency:build-classpath")
+                    .in(Path.of("programs").toAbsolutePath())
+                    .within(Duration.ofMinutes(10))
+                    .run()
+                    .orFail();
+            built = true;
+        }
+    }
+}
