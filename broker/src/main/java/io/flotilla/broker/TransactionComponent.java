@@ -11,6 +11,7 @@ import io.flotilla.broker.api.txn.TransactionOutcomesHandler;
 import io.flotilla.broker.api.txn.TxnOffsetCommitHandler;
 import io.flotilla.broker.api.txn.WriteTxnMarkersHandler;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.GroupProperties;
 import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.controller.client.ProducerIds;
 import io.flotilla.broker.coordinator.ReplicaListener;
@@ -128,7 +129,7 @@ final class TransactionComponent implements Component {
                 new InitProducerIdHandler(producerIds, coordinators),
                 new UpToDateHandler<>(
                         addPartitions, parts.assignments()::refreshed, addPartitions::namesUnknownPartition),
-                new AddOffsetsToTxnHandler(coordinators, groups.coordinators()),
+                new AddOffsetsToTxnHandler(coordinators, groups.coordinators(), parts.config().get(GroupProperties.OFFSETS_PARTITIONS)),
                 new TxnOffsetCommitHandler(groups.coordinators(), verifier, parts.metadata(), groups::caughtUp),
                 new EndTxnHandler(coordinators),
                 new WriteTxnMarkersHandler(gate, markers),

@@ -24,8 +24,11 @@ public final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequ
 
     private final TransactionCoordinators coordinators;
     private final GroupCoordinators groups;
+    private final int offsetsPartitions;
 
-    public AddOffsetsToTxnHandler(TransactionCoordinators coordinators, GroupCoordinators groups) {
+    /** Creates the handler; {@code offsetsPartitions} is {@code offsets.topic.num.partitions}. */
+    public AddOffsetsToTxnHandler(TransactionCoordinators coordinators, GroupCoordinators groups, int offsetsPartitions) {
+        this.offsetsPartitions = offsetsPartitions;
         this.coordinators = coordinators;
         this.groups = groups;
     }
@@ -44,10 +47,10 @@ public final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequ
                 .thenApply(result -> error(context, request, result.error(), ""));
     }
 
-    /** While the offsets topic is being created, this throws an error that clients retry. */
+    /** Like Kafka, answers before the offsets topic exists, because kafkajs does not retry this request. */
     private TxnPartition offsetsOf(String groupId) {
         return new TxnPartition(
-                GroupCoordinators.TOPIC, groups.partitionFor(groupId).partition());
+                GroupCoordinators.TOPIC, groups.partitionNumber(groupId, offsetsPartitions));
     }
 
     @Override

@@ -162,6 +162,15 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         return new PartitionId(topic.id(), partitionOf(key, topic));
     }
 
+    /** Returns the number of a key's partition. If the topic is missing, requests its creation and assumes so many partitions. */
+    public final int partitionNumber(String key, int partitionsIfMissing) {
+        TopicInfo topic = metadata.image().topic(topicName);
+        if (topic == null) {
+            createTopic();
+        }
+        return partitionOf(key, topic == null ? partitionsIfMissing : topic.partitions());
+    }
+
     /** Requests the topic's creation, without waiting for it. */
     public final void createTopic() {
         createTopic.run();
@@ -169,8 +178,12 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
 
     /** Applies Kafka's rule, so that its tools find the records: the key's hash without its sign. */
     public static int partitionOf(String key, TopicInfo topic) {
+        return partitionOf(key, topic.partitions());
+    }
+
+    private static int partitionOf(String key, int partitions) {
         int hash = key.hashCode();
-        return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % topic.partitions();
+        return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitions;
     }
 
     private <R> CompletableFuture<R> withHost(String key, Function<MachineHost<S>, CompletableFuture<R>> call) {
