@@ -129,7 +129,8 @@ final class TransactionComponent implements Component {
                 new InitProducerIdHandler(producerIds, coordinators),
                 new UpToDateHandler<>(
                         addPartitions, parts.assignments()::refreshed, addPartitions::namesUnknownPartition),
-                new AddOffsetsToTxnHandler(coordinators, groups.coordinators(), parts.config().get(GroupProperties.OFFSETS_PARTITIONS)),
+                new AddOffsetsToTxnHandler(
+                        coordinators, groups.coordinators(), parts.config().get(GroupProperties.OFFSETS_PARTITIONS)),
                 new TxnOffsetCommitHandler(groups.coordinators(), verifier, parts.metadata(), groups::caughtUp),
                 new EndTxnHandler(coordinators),
                 new WriteTxnMarkersHandler(gate, markers),

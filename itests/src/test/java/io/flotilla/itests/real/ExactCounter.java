@@ -60,7 +60,9 @@ final class ExactCounter implements AutoCloseable {
         Map<String, Integer> counts = new HashMap<>();
         for (ConsumerRecord<String, String> record : output) {
             assertThat(record.value())
-                    .as("the count of %s at offset %d of partition %d", record.key(), record.offset(), record.partition())
+                    .as(
+                            "the count of %s at offset %d of partition %d",
+                            record.key(), record.offset(), record.partition())
                     .isEqualTo(counts.merge(record.key(), 1, Integer::sum).toString());
         }
         assertThat(output.size()).as("counts written").isEqualTo(inputRecords);

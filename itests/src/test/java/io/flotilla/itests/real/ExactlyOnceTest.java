@@ -154,7 +154,9 @@ final class ExactlyOnceTest {
             }
             await(
                     "up to the input's end",
-                    () -> count(STREAMS) >= sent.size() && count(FLINK) >= sent.size() && count(COPIER) >= BACKLOG_RECORDS);
+                    () -> count(STREAMS) >= sent.size()
+                            && count(FLINK) >= sent.size()
+                            && count(COPIER) >= BACKLOG_RECORDS);
             reader.readToEnd();
             ExactCounter.assertExact(reader.records(STREAMS), sent.size());
             assertEachOnce(FLINK, sent.size());

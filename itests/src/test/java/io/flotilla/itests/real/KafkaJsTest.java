@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -74,15 +75,19 @@ final class KafkaJsTest {
         assertThat(node(clients, "offsets", "kafkajs-group").output().strip()).isEqualTo("0 0 10");
     }
 
+    /** On a new cluster, which has no offsets topic when the first offsets arrive. */
     @Test
-    void commitsAndAbortsTransactionsWithOffsets(Clients clients) throws Exception {
-        String name = "kafkajs-transactions";
-        clients.createTopic(name, 1);
-        node(clients, "transactions", name);
-        assertThat(CommittedReader.values(clients, name)).containsExactly("first", "second", "last");
-        assertThat(node(clients, "group", name, "2", name).lines())
-                .as("from the committed offset on, without the aborted record")
-                .containsExactly("second", "last");
+    void commitsAndAbortsTransactionsWithOffsets() throws Exception {
+        Map<String, String> small = Map.of("transaction.state.log.num.partitions", "1");
+        try (ProcessCluster cluster = ProcessCluster.start(1, TestDirectory.empty("kafkajs-transactions"), small)) {
+            Clients clients = new Clients(cluster.bootstrap());
+            String name = "kafkajs-transactions";
+            node(clients, "transactions", name);
+            assertThat(CommittedReader.values(clients, name)).containsExactly("first", "second", "last");
+            assertThat(node(clients, "group", name, "2", name).lines())
+                    .as("from the committed offset on, without the aborted record")
+                    .containsExactly("second", "last");
+        }
     }
 
     static Command.Result node(Clients clients, String... words) {

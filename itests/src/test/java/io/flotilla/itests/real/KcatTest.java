@@ -93,7 +93,10 @@ final class KcatTest {
         assertThat(produced.errors()).contains("Transaction successfully committed");
         TransactionTest.commitAbortCommit(clients, topic);
         Command consume = kcat(clients).and("-C", "-t", topic, "-o", "beginning", "-q");
-        assertThat(consume.and("-c", "4", "-X", "isolation.level=read_committed").run().orFail().lines())
+        assertThat(consume.and("-c", "4", "-X", "isolation.level=read_committed")
+                        .run()
+                        .orFail()
+                        .lines())
                 .containsExactly("one", "two", "committed", "last");
     }
 

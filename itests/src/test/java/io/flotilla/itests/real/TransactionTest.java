@@ -86,8 +86,8 @@ final class TransactionTest {
         clients.createTopic(name, 1);
         clients.produce(partition, "a", "b");
         try (KafkaProducer<String, String> producer = producer(clients, name);
-                KafkaConsumer<String, String> consumer =
-                        clients.consumer(Map.of("group.id", name, "enable.auto.commit", false, "fetch.max.wait.ms", 50))) {
+                KafkaConsumer<String, String> consumer = clients.consumer(
+                        Map.of("group.id", name, "enable.auto.commit", false, "fetch.max.wait.ms", 50))) {
             consumer.subscribe(List.of(name));
             Clients.poll(consumer, 2);
             ConsumerGroupMetadata member = consumer.groupMetadata();

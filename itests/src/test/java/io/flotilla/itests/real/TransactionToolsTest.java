@@ -74,7 +74,8 @@ final class TransactionToolsTest {
                 KafkaClient client = KafkaClient.connect(clients.bootstrap(), Await.SOON.toMillis())) {
             begin(producer, name, "open");
             Transactions transactions = new Transactions(client);
-            transactions.writeAbortMarker(partition, transactions.open(partition).get(0));
+            transactions.writeAbortMarker(
+                    partition, transactions.open(partition).get(0));
             assertReleasedAtOnce(clients, name);
         }
     }

@@ -27,7 +27,8 @@ public final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequ
     private final int offsetsPartitions;
 
     /** Creates the handler; {@code offsetsPartitions} is {@code offsets.topic.num.partitions}. */
-    public AddOffsetsToTxnHandler(TransactionCoordinators coordinators, GroupCoordinators groups, int offsetsPartitions) {
+    public AddOffsetsToTxnHandler(
+            TransactionCoordinators coordinators, GroupCoordinators groups, int offsetsPartitions) {
         this.offsetsPartitions = offsetsPartitions;
         this.coordinators = coordinators;
         this.groups = groups;
@@ -49,8 +50,7 @@ public final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequ
 
     /** Like Kafka, answers before the offsets topic exists, because kafkajs does not retry this request. */
     private TxnPartition offsetsOf(String groupId) {
-        return new TxnPartition(
-                GroupCoordinators.TOPIC, groups.partitionNumber(groupId, offsetsPartitions));
+        return new TxnPartition(GroupCoordinators.TOPIC, groups.partitionNumber(groupId, offsetsPartitions));
     }
 
     @Override

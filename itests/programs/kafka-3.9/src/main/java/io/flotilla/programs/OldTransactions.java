@@ -24,11 +24,16 @@ public final class OldTransactions {
         TopicPartition partition = new TopicPartition(name, 0);
         Map<String, Object> writing = Map.of("bootstrap.servers", arguments[0], "transactional.id", name);
         Map<String, Object> reading = Map.of(
-                "bootstrap.servers", arguments[0],
-                "group.id", name,
-                "isolation.level", "read_committed",
-                "enable.auto.commit", false,
-                "auto.offset.reset", "earliest");
+                "bootstrap.servers",
+                arguments[0],
+                "group.id",
+                name,
+                "isolation.level",
+                "read_committed",
+                "enable.auto.commit",
+                false,
+                "auto.offset.reset",
+                "earliest");
         System.out.println("version " + AppInfoParser.getVersion());
         try (var first = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
                 var second = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
@@ -56,8 +61,8 @@ public final class OldTransactions {
             begin(second, name, "last");
             second.commitTransaction();
             printUntil(consumer, "last");
-            System.out.println(
-                    "offset " + consumer.committed(Set.of(partition)).get(partition).offset());
+            System.out.println("offset "
+                    + consumer.committed(Set.of(partition)).get(partition).offset());
         }
     }
 
