@@ -54,6 +54,7 @@ public final class Replica extends ReplicaView {
     private final Backlog backlog;
     private final TransactionChecks transactions;
     private final Appender appender;
+    private final ReplicaWrites writes;
     private final RecordDeletion deletion;
     private final ServingRules rules;
     private final MinInSync minInSync;
@@ -94,6 +95,7 @@ public final class Replica extends ReplicaView {
         this.deletion = new RecordDeletion(this, log, appender, shard.clock());
         this.rules = rules;
         this.minInSync = new MinInSync(this, shard);
+this.writes = new ReplicaWrites(this, shard.clock(), backlog, transactions, appender, minInSync);
         this.forcedSyncs = new ForcedSyncs(log, shard.loop());
         this.repair = new ReplicaRepair(this, log, peers, shard.logThrottle());
         this.reconciler = new Reconciler(id, name, shard.loop(), assignments);
@@ -175,12 +177,8 @@ public final class Replica extends ReplicaView {
      */
     public void produce(
             ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
-        if (mustWait(batch)) {
-            enqueue(batch, waitedNanos -> produceNow(batch, guard, acks, deadlineNanos + waitedNanos, done), done);
-        } else {
-            produceNow(batch, guard, acks, deadlineNanos, done);
-        }
-    }
+writes.produce(batch, guard, acks, deadlineNanos, done);
+}
 
     /**
      * Appends a transaction marker unless {@link PartitionTransactions#checkMarker} refuses it, and reports when it is committed. A
@@ -188,100 +186,27 @@ public final class Replica extends ReplicaView {
      */
     public void appendMarker(
             TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
-        ByteBuf batch = marker.toBatch(ReplicaStorage.HEAP, shard.clock().millis());
-        LongConsumer append = waitedNanos -> {
-            ErrorCode error =
-                    role == Role.LEADER ? transactions.checkNextMarker(marker, transactionVersion) : unavailable();
-            if (error == ErrorCode.NONE) {
-                appendOrRefuse(batch, null, Acks.MAJORITY, deadlineNanos + waitedNanos, done);
-            } else {
-                batch.release();
-                done.accept(ProduceResult.failed(error, null));
-            }
-        };
-        if (mustWait(batch)) {
-            enqueue(batch, append, done);
-        } else {
-            append.accept(0);
-        }
-    }
+writes.appendMarker(marker, transactionVersion, deadlineNanos, done);
+}
 
     @Override
     public PartitionTransactions transactions() {
         return transactions;
     }
 
-    /** A deferred proposal would be neither in the log nor in the backlog, so the checks of transactions would miss it. */
-    private boolean mustWait(ByteBuf batch) {
-        return role == Role.LEADER
-                && (backlog.mustWait()
-                        || (group.defersProposals()
-                                && new RecordBatch()
-                                        .wrap(batch, batch.readerIndex())
-                                        .isTransactional()));
-    }
-
-    private void enqueue(ByteBuf batch, LongConsumer append, Consumer<ProduceResult> done) {
-        backlog.add(batch, append, done);
-        backlog.resume();
-    }
-
-    /** Recompresses only now, so that a waiting batch takes no more memory than its request. */
-    private void produceNow(
-            ByteBuf received, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
-        ByteBuf batch;
-        try {
-            batch = Recompressor.toTopicCodec(received, this);
-        } catch (InvalidBatchException e) {
-            done.accept(ProduceResult.failed(ErrorCode.of(e.fault().kafkaCode()), e.getMessage()));
-            return;
-        } catch (OutOfMemoryError e) {
-            // Memory outside the heap is bounded, and clients retry this error.
-            done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage()));
-            return;
-        }
-        appendOrRefuse(
-                batch,
-                guard,
-                acks,
-                deadlineNanos,
-                acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
-    }
-
     MinInSync minInSync() {
         return minInSync;
     }
 
-    /** @param guard of a client's batch; null for the broker's own */
-    private void appendOrRefuse(
-            ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
-        if (role == Role.LEADER) {
-            appender.produce(batch, config, guard, acks, deadlineNanos, done);
-        } else {
-            batch.release();
-            done.accept(ProduceResult.failed(unavailable(), null));
-        }
-    }
+    /** Whether this replica has won its term; unlike {@link #isLeading}, it may not have committed in it yet. */
+    boolean isElected() {
+ return role == Role.LEADER;
+}
 
     @Override
     public CompletableFuture<Long> append(ByteBuf batch) {
-        CompletableFuture<Long> appended = new CompletableFuture<>();
-        Consumer<ProduceResult> done = result -> {
-            if (result.error() == ErrorCode.NONE) {
-                appended.complete(result.baseOffset());
-            } else {
-                // A state machine's later batches build on this one.
-                backlog.failAll(result.error());
-                appended.completeExceptionally(new NotLeaderException(name + ": " + result.error()));
-            }
-        };
-        if (mustWait(batch)) {
-            enqueue(batch, waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, NO_DEADLINE, done), done);
-        } else {
-            appendOrRefuse(batch, null, Acks.MAJORITY, NO_DEADLINE, done);
-        }
-        return appended;
-    }
+return writes.append(batch);
+}
 
     /**
      * Deletes the records below an offset, as agreed on through the group. The result carries the new log start offset.

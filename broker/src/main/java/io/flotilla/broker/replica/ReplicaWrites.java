@@ -1,0 +1,136 @@
+package io.flotilla.broker.replica;
+
+import io.flotilla.broker.coordinator.NotLeaderException;
+import io.flotilla.broker.coordinator.VerificationGuard;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.record.InvalidBatchException;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.TransactionMarker;
+import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits the writes of one replica in order: producers' batches, transaction markers and state machines' batches. Each goes to the
+ * {@link Appender} at once, or through the {@link Backlog} if it must wait. Runs on the replica's loop and owns the batches it gets.
+ */
+@NullMarked
+final class ReplicaWrites {
+private final Replica replica;
+private final Clock clock;
+private final Backlog backlog;
+private final TransactionChecks transactions;
+private final Appender appender;
+private final MinInSync minInSync;
+
+ReplicaWrites(Replica replica, Clock clock, Backlog backlog, TransactionChecks transactions, Appender appender, MinInSync minInSync) {
+this.replica = replica;
+this.clock = clock;
+this.backlog = backlog;
+this.transactions = transactions;
+this.appender = appender;
+this.minInSync = minInSync;
+}
+
+    /** See {@link Replica#produce(ByteBuf, VerificationGuard, Acks, long, Consumer)}. */
+    void produce(ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        if (mustWait(batch)) {
+            enqueue(batch, waitedNanos -> produceNow(batch, guard, acks, deadlineNanos + waitedNanos, done), done);
+        } else {
+            produceNow(batch, guard, acks, deadlineNanos, done);
+        }
+    }
+
+    /** See {@link Replica#appendMarker}. */
+    void appendMarker(TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
+        ByteBuf batch = marker.toBatch(ReplicaStorage.HEAP, clock.millis());
+        LongConsumer append = waitedNanos -> {
+            ErrorCode error =
+                    replica.isElected() ? transactions.checkNextMarker(marker, transactionVersion) : replica.unavailable();
+            if (error == ErrorCode.NONE) {
+                appendOrRefuse(batch, null, Acks.MAJORITY, deadlineNanos + waitedNanos, done);
+            } else {
+                batch.release();
+                done.accept(ProduceResult.failed(error, null));
+            }
+        };
+        if (mustWait(batch)) {
+            enqueue(batch, append, done);
+        } else {
+            append.accept(0);
+        }
+    }
+
+    /** Appends a state machine's batch; see {@link Replica#append}. */
+    CompletableFuture<Long> append(ByteBuf batch) {
+        CompletableFuture<Long> appended = new CompletableFuture<>();
+        Consumer<ProduceResult> done = result -> {
+            if (result.error() == ErrorCode.NONE) {
+                appended.complete(result.baseOffset());
+            } else {
+                // A state machine's later batches build on this one.
+                backlog.failAll(result.error());
+                appended.completeExceptionally(new NotLeaderException(replica.name() + ": " + result.error()));
+            }
+        };
+        if (mustWait(batch)) {
+            enqueue(batch, waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done), done);
+        } else {
+            appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done);
+        }
+        return appended;
+    }
+
+    /** A deferred proposal would be neither in the log nor in the backlog, so the checks of transactions would miss it. */
+    private boolean mustWait(ByteBuf batch) {
+        return replica.isElected()
+                && (backlog.mustWait()
+                        || (replica.group().defersProposals()
+                                && new RecordBatch()
+                                        .wrap(batch, batch.readerIndex())
+                                        .isTransactional()));
+    }
+
+    private void enqueue(ByteBuf batch, LongConsumer append, Consumer<ProduceResult> done) {
+        backlog.add(batch, append, done);
+        backlog.resume();
+    }
+
+    /** Recompresses only now, so that a waiting batch takes no more memory than its request. */
+    private void produceNow(
+            ByteBuf received, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        ByteBuf batch;
+        try {
+            batch = Recompressor.toTopicCodec(received, replica);
+        } catch (InvalidBatchException e) {
+            done.accept(ProduceResult.failed(ErrorCode.of(e.fault().kafkaCode()), e.getMessage()));
+            return;
+        } catch (OutOfMemoryError e) {
+            // Memory outside the heap is bounded, and clients retry this error.
+            done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage()));
+            return;
+        }
+        appendOrRefuse(
+                batch,
+                guard,
+                acks,
+                deadlineNanos,
+                acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
+    }
+
+    /** Appends if this replica still leads; {@code guard} is null for the broker's own batches. */
+    private void appendOrRefuse(
+            ByteBuf batch, @Nullable VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        if (replica.isElected()) {
+            appender.produce(batch, replica.config(), guard, acks, deadlineNanos, done);
+        } else {
+            batch.release();
+            done.accept(ProduceResult.failed(replica.unavailable(), null));
+        }
+    }
+
+}
