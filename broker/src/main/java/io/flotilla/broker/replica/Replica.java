@@ -26,15 +26,12 @@ import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.record.InvalidBatchException;
-import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +92,7 @@ public final class Replica extends ReplicaView {
         this.deletion = new RecordDeletion(this, log, appender, shard.clock());
         this.rules = rules;
         this.minInSync = new MinInSync(this, shard);
-this.writes = new ReplicaWrites(this, shard.clock(), backlog, transactions, appender, minInSync);
+        this.writes = new ReplicaWrites(this, shard.clock(), backlog, transactions, appender, minInSync);
         this.forcedSyncs = new ForcedSyncs(log, shard.loop());
         this.repair = new ReplicaRepair(this, log, peers, shard.logThrottle());
         this.reconciler = new Reconciler(id, name, shard.loop(), assignments);
@@ -177,8 +174,8 @@ this.writes = new ReplicaWrites(this, shard.clock(), backlog, transactions, appe
      */
     public void produce(
             ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
-writes.produce(batch, guard, acks, deadlineNanos, done);
-}
+        writes.produce(batch, guard, acks, deadlineNanos, done);
+    }
 
     /**
      * Appends a transaction marker unless {@link PartitionTransactions#checkMarker} refuses it, and reports when it is committed. A
@@ -186,8 +183,8 @@ writes.produce(batch, guard, acks, deadlineNanos, done);
      */
     public void appendMarker(
             TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
-writes.appendMarker(marker, transactionVersion, deadlineNanos, done);
-}
+        writes.appendMarker(marker, transactionVersion, deadlineNanos, done);
+    }
 
     @Override
     public PartitionTransactions transactions() {
@@ -200,13 +197,13 @@ writes.appendMarker(marker, transactionVersion, deadlineNanos, done);
 
     /** Whether this replica has won its term; unlike {@link #isLeading}, it may not have committed in it yet. */
     boolean isElected() {
- return role == Role.LEADER;
-}
+        return role == Role.LEADER;
+    }
 
     @Override
     public CompletableFuture<Long> append(ByteBuf batch) {
-return writes.append(batch);
-}
+        return writes.append(batch);
+    }
 
     /**
      * Deletes the records below an offset, as agreed on through the group. The result carries the new log start offset.

@@ -20,21 +20,27 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class ReplicaWrites {
-private final Replica replica;
-private final Clock clock;
-private final Backlog backlog;
-private final TransactionChecks transactions;
-private final Appender appender;
-private final MinInSync minInSync;
+    private final Replica replica;
+    private final Clock clock;
+    private final Backlog backlog;
+    private final TransactionChecks transactions;
+    private final Appender appender;
+    private final MinInSync minInSync;
 
-ReplicaWrites(Replica replica, Clock clock, Backlog backlog, TransactionChecks transactions, Appender appender, MinInSync minInSync) {
-this.replica = replica;
-this.clock = clock;
-this.backlog = backlog;
-this.transactions = transactions;
-this.appender = appender;
-this.minInSync = minInSync;
-}
+    ReplicaWrites(
+            Replica replica,
+            Clock clock,
+            Backlog backlog,
+            TransactionChecks transactions,
+            Appender appender,
+            MinInSync minInSync) {
+        this.replica = replica;
+        this.clock = clock;
+        this.backlog = backlog;
+        this.transactions = transactions;
+        this.appender = appender;
+        this.minInSync = minInSync;
+    }
 
     /** See {@link Replica#produce(ByteBuf, VerificationGuard, Acks, long, Consumer)}. */
     void produce(ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
@@ -46,11 +52,13 @@ this.minInSync = minInSync;
     }
 
     /** See {@link Replica#appendMarker}. */
-    void appendMarker(TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
+    void appendMarker(
+            TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
         ByteBuf batch = marker.toBatch(ReplicaStorage.HEAP, clock.millis());
         LongConsumer append = waitedNanos -> {
-            ErrorCode error =
-                    replica.isElected() ? transactions.checkNextMarker(marker, transactionVersion) : replica.unavailable();
+            ErrorCode error = replica.isElected()
+                    ? transactions.checkNextMarker(marker, transactionVersion)
+                    : replica.unavailable();
             if (error == ErrorCode.NONE) {
                 appendOrRefuse(batch, null, Acks.MAJORITY, deadlineNanos + waitedNanos, done);
             } else {
@@ -124,7 +132,11 @@ this.minInSync = minInSync;
 
     /** Appends if this replica still leads; {@code guard} is null for the broker's own batches. */
     private void appendOrRefuse(
-            ByteBuf batch, @Nullable VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+            ByteBuf batch,
+            @Nullable VerificationGuard guard,
+            Acks acks,
+            long deadlineNanos,
+            Consumer<ProduceResult> done) {
         if (replica.isElected()) {
             appender.produce(batch, replica.config(), guard, acks, deadlineNanos, done);
         } else {
@@ -132,5 +144,4 @@ this.minInSync = minInSync;
             done.accept(ProduceResult.failed(replica.unavailable(), null));
         }
     }
-
 }
