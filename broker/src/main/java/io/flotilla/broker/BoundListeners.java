@@ -8,6 +8,8 @@ import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.peer.PeerLinks;
 import io.flotilla.broker.request.Dispatcher;
+import io.flotilla.broker.security.authn.Authenticator;
+import io.flotilla.broker.security.authn.Authenticators;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -43,6 +45,7 @@ final class BoundListeners {
             Network network,
             Dispatcher dispatcher,
             PeerLinks peers,
+            Authenticators authenticators,
             Function<ListenerConfig, @Nullable ListenerSecurity> securityOf)
             throws IOException {
         BoundListeners bound =
@@ -51,7 +54,7 @@ final class BoundListeners {
         try {
             for (ListenerConfig listener : config.listeners().all()) {
                 InetSocketAddress address = socketAddress(listener.bind());
-                Supplier<ConnectionHandler> handlers = () -> handler(listener, dispatcher, peers);
+                Supplier<ConnectionHandler> handlers = handlers(listener, dispatcher, peers, authenticators);
                 ListenerSecurity security = securityOf.apply(listener);
                 Network.Listener socket = security == null
                         ? network.listen(address, maxRequestBytes, handlers)
@@ -81,13 +84,14 @@ final class BoundListeners {
         byName.values().forEach(Network.Listener::close);
     }
 
-    private static ConnectionHandler handler(ListenerConfig listener, Dispatcher dispatcher, PeerLinks peers) {
-        if (!listener.servesBrokers()) {
-            return dispatcher.client(listener.name());
+    private static Supplier<ConnectionHandler> handlers(
+            ListenerConfig listener, Dispatcher dispatcher, PeerLinks peers, Authenticators authenticators) {
+        if (!listener.servesClients()) {
+            return () -> peers.acceptBrokersOnly(listener.name(), dispatcher::peer);
         }
-        return listener.servesClients()
-                ? peers.accept(() -> dispatcher.client(listener.name()), dispatcher::peer)
-                : peers.acceptBrokersOnly(listener.name(), dispatcher::peer);
+        Authenticator authenticator = authenticators.open(listener.settings());
+        Supplier<ConnectionHandler> clients = () -> dispatcher.client(authenticator);
+        return listener.servesBrokers() ? () -> peers.accept(clients, dispatcher::peer) : clients;
     }
 
     private static InetSocketAddress socketAddress(HostPort address) {

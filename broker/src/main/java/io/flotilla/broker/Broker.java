@@ -65,8 +65,10 @@ public final class Broker {
         this.environment = environment;
         this.parts = parts;
         this.loop = parts.metadataLoop();
-        this.listener = new ListenerComponent(parts);
-        this.components = new Components(components(http), loop);
+        ControllerComponent controller = new ControllerComponent(parts);
+        AuthenticationComponent authentication = new AuthenticationComponent(parts, controller.leader());
+        this.listener = new ListenerComponent(parts, authentication.authenticators());
+        this.components = new Components(components(controller, authentication, http), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
         this.registration = new Registration(config, parts, why -> giveUp("It is refused by the cluster: " + why));
         this.readiness = new Readiness(config, parts, components, environment.clock());
@@ -75,13 +77,15 @@ public final class Broker {
     }
 
     /** Every feature of a broker, in the order of starting. */
-    private List<Component> components(boolean http) {
+    private List<Component> components(
+            ControllerComponent controller, AuthenticationComponent authentication, boolean http) {
         List<Component> all = new ArrayList<>();
         all.add(parts.authorization());
         all.add(new LogDirComponent(parts));
         all.add(new ReplicaComponent(parts));
         all.add(new InSyncComponent(parts));
-        all.add(new ControllerComponent(parts));
+        all.add(controller);
+        all.add(authentication);
         all.add(new DescribeComponent(parts));
         GroupComponent groups = new GroupComponent(parts);
         TransactionComponent transactions = new TransactionComponent(parts, groups);

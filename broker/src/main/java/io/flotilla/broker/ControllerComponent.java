@@ -73,6 +73,11 @@ final class ControllerComponent implements Component {
                 parts.metadataLoop(), parts.environment().clock(), host, parts::metadataReplica);
     }
 
+    /** Runs commands on the controller, for components that change metadata. */
+    MetadataLeader leader() {
+        return new MetadataLeader(host);
+    }
+
     @Override
     public void start() {
         featureUpgrades.start();
@@ -114,7 +119,7 @@ final class ControllerComponent implements Component {
     public List<Handler<?, ?>> handlers() {
         Clock clock = parts.environment().clock();
         MetadataCache metadata = parts.metadata();
-        MetadataLeader leader = new MetadataLeader(host);
+        MetadataLeader leader = leader();
         VoterChanges voterChanges = new VoterChanges(parts::metadataReplica, clock);
         NewLeaders newLeaders = new NewLeaders(parts.view(), clock);
         return List.of(

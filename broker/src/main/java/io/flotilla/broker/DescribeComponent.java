@@ -7,7 +7,6 @@ import io.flotilla.broker.api.admin.DescribeTopicPartitionsHandler;
 import io.flotilla.broker.api.admin.ListConfigResourcesHandler;
 import io.flotilla.broker.api.admin.MetadataHandler;
 import io.flotilla.broker.api.security.DescribeAclsHandler;
-import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.config.BrokerConfig;
@@ -35,7 +34,6 @@ final class DescribeComponent implements Component {
         MetadataHandler metadataHandler = new MetadataHandler(
                 view, parts.topicCreator(), config.get(BrokerProperties.AUTO_CREATE_TOPICS), parts.audit());
         return List.of(
-                new SaslHandshakeHandler(),
                 parts.upToDate(new DescribeAclsHandler(parts.metadata(), AuthorizerProperties.isOn(config))),
                 new UpToDateHandler<>(metadataHandler, parts.assignments()::refreshed, metadataHandler::asksForMore),
                 parts.upToDate(new DescribeClusterHandler(view)),

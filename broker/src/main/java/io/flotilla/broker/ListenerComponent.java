@@ -15,6 +15,7 @@ import io.flotilla.broker.request.ControllerForwarder;
 import io.flotilla.broker.request.Dispatcher;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestLimits;
+import io.flotilla.broker.security.authn.Authenticators;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -27,10 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class ListenerComponent implements Component {
     private final BrokerParts parts;
     private final ListenerCertificates certificates;
+    private final Authenticators authenticators;
     private final Counter handshakeFailures;
     private volatile @Nullable BoundListeners listeners;
 
-    ListenerComponent(BrokerParts parts) {
+    ListenerComponent(BrokerParts parts, Authenticators authenticators) {
+        this.authenticators = authenticators;
         this.parts = parts;
         this.certificates = new ListenerCertificates(parts.config(), parts.environment());
         this.handshakeFailures =
@@ -54,7 +57,8 @@ final class ListenerComponent implements Component {
         RequestLimits limits = RequestLimits.of(config.queuedRequestBytes());
         Dispatcher dispatcher =
                 new Dispatcher(table, limits, forwarder, parts.quotas(), environment.clock(), parts.metrics());
-        listeners = BoundListeners.bind(config, environment.network(), dispatcher, parts.peerLinks(), this::security);
+        listeners = BoundListeners.bind(
+                config, environment.network(), dispatcher, parts.peerLinks(), authenticators, this::security);
     }
 
     /** Returns null for a listener that anyone may use at once. */

@@ -1,10 +1,12 @@
 package io.flotilla.cli;
 
+import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.inspect.Dump;
 import io.flotilla.log.inspect.Fact;
 import io.flotilla.log.inspect.Problem;
 import io.flotilla.log.inspect.Verifier;
+import io.flotilla.wire.record.Record;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -58,12 +60,17 @@ final class LogCommand implements Runnable {
                     boolean json)
             throws IOException {
         requireExists(path, "dump");
-        Dump dump = new Dump(new JdkFileSystem(), records, fact -> print(fact, json));
+        Dump dump = new Dump(new JdkFileSystem(), records, LogCommand::isSecret, fact -> print(fact, json));
         if (Files.isDirectory(path)) {
             dump.directory(path);
         } else {
             dump.file(path);
         }
+    }
+
+    private static boolean isSecret(Path file, Record record) {
+        return RecordType.mayHoldSecrets(record)
+                && file.toAbsolutePath().toString().contains("__cluster_metadata");
     }
 
     private void print(Fact fact, boolean json) {

@@ -22,6 +22,7 @@ import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CreateAclsRequest;
@@ -41,6 +42,7 @@ import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
+import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
 import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.FetchRequest;
@@ -564,6 +566,16 @@ final class RequiredRights {
                 row(
                         "ForceReplica",
                         (topic, version) -> ForceReplicaRequest.builder().build(),
+                        cluster(ALTER)),
+                row(
+                        "DescribeUserScramCredentials",
+                        (topic, version) ->
+                                DescribeUserScramCredentialsRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "AlterUserScramCredentials",
+                        (topic, version) -> new AlterUserScramCredentialsRequest(
+                                List.of(new AlterUserScramCredentialsRequest.Deletion("nobody", (byte) 1)), List.of()),
                         cluster(ALTER)),
                 row(
                         "DescribeClientQuotas",

@@ -273,6 +273,7 @@ public final class BrokerProperties {
                             REPLICA_SELECTOR,
                             FEATURE_AUTO_UPGRADE)),
             new Section("TLS", TlsProperties.ALL),
+            new Section("SASL", SaslProperties.ALL),
             new Section("Authentication between brokers", PeerProperties.ALL),
             new Section(
                     "Data directories and threads",

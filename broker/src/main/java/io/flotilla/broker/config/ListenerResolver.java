@@ -60,6 +60,10 @@ final class ListenerResolver {
         Listeners listeners = new Listeners(all, forBrokers, toVoters, PeerProperties.resolve(draft, all, toVoters));
         checkVoters(listeners);
         checkPrefixes();
+        all.stream()
+                .filter(listener ->
+                        listener.servesClients() && listener.protocol().usesSasl())
+                .forEach(listener -> SaslProperties.check(draft, listener.settings()));
         listeners.withTls().forEach(listener -> TlsProperties.check(draft, listener));
         return listeners;
     }
@@ -165,9 +169,6 @@ final class ListenerResolver {
             draft.problem(
                     LISTENERS,
                     "listener " + name + " has no security protocol; add " + name + ":PLAINTEXT to " + PROTOCOL_MAP);
-        }
-        if (protocol != null && protocol.usesSasl()) {
-            draft.problem(LISTENERS, "listener " + name + " uses " + protocol + ", but SASL is not supported yet");
         }
         return protocol == null ? SecurityProtocol.PLAINTEXT : protocol;
     }

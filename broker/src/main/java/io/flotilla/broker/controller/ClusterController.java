@@ -21,6 +21,8 @@ import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
+import io.flotilla.wire.message.AlterUserScramCredentialsResponse;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.AssignmentReachedResponse;
 import io.flotilla.wire.message.CreatePartitionsRequest;
@@ -210,6 +212,18 @@ public final class ClusterController implements StateMachine {
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(IncrementalAlterConfigsRequest request) {
         return new ConfigChanges(state, layers()).change(request);
+    }
+
+    /** Changes SCRAM credentials; {@code newKey} is secret random bytes, for a cluster that gets its first user. */
+    public Outcome<AlterUserScramCredentialsResponse> alterUsers(
+            AlterUserScramCredentialsRequest request, byte[] newKey) {
+        return new ScramChanges(state, newKey).alter(request);
+    }
+
+    /** Like {@link #alterUsers}, but only in a cluster that has never had a user. */
+    public Outcome<AlterUserScramCredentialsResponse> initializeUsers(
+            AlterUserScramCredentialsRequest request, byte[] newKey) {
+        return new ScramChanges(state, newKey).initialize(request);
     }
 
     private BrokerRegistration registration() {

@@ -1,6 +1,5 @@
 package io.flotilla.broker.env;
 
-import io.flotilla.broker.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -19,11 +18,6 @@ public interface Connection {
 
     /** The other end, as {@code host:port}. */
     String remoteAddress();
-
-    /** Who the other end has proved to be. Called on the loop, for each request. */
-    default Principal principal() {
-        return Principal.ANONYMOUS;
-    }
 
     /**
      * Queues a frame; ownership of the buffer passes. Frames sent within one turn of the loop go out in one flush. After

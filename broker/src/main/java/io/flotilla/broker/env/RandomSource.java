@@ -10,4 +10,11 @@ public interface RandomSource {
 
     /** A new random (type 4) identifier. */
     UUID newUuid();
+
+    /** Bytes for nonces, salts and keys. A source for real brokers must override this with one that nobody can predict. */
+    default byte[] secretBytes(int count) {
+        byte[] bytes = new byte[count];
+        newGenerator().nextBytes(bytes);
+        return bytes;
+    }
 }

@@ -15,6 +15,13 @@ public final class SystemRandom implements RandomSource {
     }
 
     @Override
+    public byte[] secretBytes(int count) {
+        byte[] bytes = new byte[count];
+        seeds.nextBytes(bytes);
+        return bytes;
+    }
+
+    @Override
     public UUID newUuid() {
         return UUID.randomUUID();
     }

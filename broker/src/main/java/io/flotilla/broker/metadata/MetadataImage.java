@@ -31,6 +31,7 @@ public final class MetadataImage {
     private final HashPMap<UUID, TopicInfo> topicsById;
     private final HashPMap<UUID, Long> deletedTopics;
     private final long lastDeletion;
+    private final ScramUsers scramUsers;
     private final QuotaTable quotas;
     private final TreePMap<String, String> clusterConfigs;
     private final TreePMap<Integer, TreePMap<String, String>> brokerConfigs;
@@ -51,6 +52,7 @@ public final class MetadataImage {
         this.deletedTopics = state.deletedTopics;
         this.quotas = state.quotas;
         this.lastDeletion = state.deletions.isEmpty() ? -1 : state.deletions.lastKey();
+        this.scramUsers = state.scramUsers;
         this.clusterConfigs = state.clusterConfigs;
         this.brokerConfigs = state.brokerConfigs;
     }
@@ -193,6 +195,11 @@ public final class MetadataImage {
     /** The client quotas; the same object in all images until one of them changes. */
     public QuotaTable quotas() {
         return quotas;
+    }
+
+    /** The users that log in with a password. */
+    public ScramUsers scramUsers() {
+        return scramUsers;
     }
 
     /** Cluster-wide dynamic broker configuration (explicitly set values only). */

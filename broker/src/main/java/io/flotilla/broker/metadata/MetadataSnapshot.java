@@ -82,6 +82,7 @@ final class MetadataSnapshot {
             add(StateRecords.of(topic));
             addConfigs(ConfigResource.TOPIC, topic.name(), topic.configs());
         }
+        state.scramUsers.toRecords().forEach(this::add);
         state.deletions.forEach((offset, topicId) -> add(new ClusterDeletedTopicRecord(topicId), offset));
     }
 

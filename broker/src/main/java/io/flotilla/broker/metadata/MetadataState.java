@@ -14,6 +14,9 @@ import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
+import io.flotilla.wire.message.ClusterScramCredentialRecord;
+import io.flotilla.wire.message.ClusterScramKeyRecord;
+import io.flotilla.wire.message.ClusterScramRemovalRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.ClusterTopicStateRecord;
@@ -67,6 +70,8 @@ public final class MetadataState {
 
     public QuotaTable quotas = QuotaTable.EMPTY;
 
+    public ScramUsers scramUsers = ScramUsers.NONE;
+
     public TreePMap<String, String> clusterConfigs = TreePMap.empty();
     TreePMap<Integer, TreePMap<String, String>> brokerConfigs = TreePMap.empty();
 
@@ -118,6 +123,12 @@ public final class MetadataState {
             disks = disks.plus(broker.brokerId(), StateRecords.disks(broker));
         } else if (message instanceof ClusterDeletedTopicRecord deleted) {
             rememberDeletion(deleted.topicId(), record.offset());
+        } else if (message instanceof ClusterScramCredentialRecord credential) {
+            scramUsers = scramUsers.with(credential);
+        } else if (message instanceof ClusterScramRemovalRecord removal) {
+            scramUsers = scramUsers.without(removal);
+        } else if (message instanceof ClusterScramKeyRecord key) {
+            scramUsers = scramUsers.with(key);
         } else if (message instanceof ClusterFeaturesRecord levels) {
             features = FeatureLevels.of(levels);
         }

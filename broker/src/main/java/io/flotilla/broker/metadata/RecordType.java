@@ -13,6 +13,9 @@ import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
+import io.flotilla.wire.message.ClusterScramCredentialRecord;
+import io.flotilla.wire.message.ClusterScramKeyRecord;
+import io.flotilla.wire.message.ClusterScramRemovalRecord;
 import io.flotilla.wire.message.ClusterSnapshotPartRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
@@ -76,6 +79,17 @@ public enum RecordType {
             ClusterDeletedTopicRecord.class,
             ClusterDeletedTopicRecord.HIGHEST_VERSION,
             ClusterDeletedTopicRecord::read),
+    SCRAM_CREDENTIAL(
+            35,
+            ClusterScramCredentialRecord.class,
+            ClusterScramCredentialRecord.HIGHEST_VERSION,
+            ClusterScramCredentialRecord::read),
+    SCRAM_REMOVAL(
+            36,
+            ClusterScramRemovalRecord.class,
+            ClusterScramRemovalRecord.HIGHEST_VERSION,
+            ClusterScramRemovalRecord::read),
+    SCRAM_KEY(37, ClusterScramKeyRecord.class, ClusterScramKeyRecord.HIGHEST_VERSION, ClusterScramKeyRecord::read),
     QUOTA(40, ClusterQuotaRecord.class, ClusterQuotaRecord.HIGHEST_VERSION, ClusterQuotaRecord::read);
 
     private static final RecordType[] TYPES = values();
@@ -123,6 +137,13 @@ public enum RecordType {
         throw new IllegalStateException(
                 "metadata log: record type %d version %d at offset %d is not known to this version"
                         .formatted(number, version, record.offset()));
+    }
+
+    /** Whether the value of a metadata record may contain credentials, which no tool prints. */
+    public static boolean mayHoldSecrets(Record record) {
+        return record.key() != null
+                && record.key().readableBytes() == Short.BYTES
+                && (SCRAM_CREDENTIAL.matches(record) || SCRAM_KEY.matches(record) || SNAPSHOT_PART.matches(record));
     }
 
     /** Whether a record has this type. */

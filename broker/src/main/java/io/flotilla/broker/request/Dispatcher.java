@@ -1,10 +1,12 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.config.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
+import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
@@ -45,9 +47,21 @@ public final class Dispatcher {
         metrics.requestBytesInFlight.follow(budget::used);
     }
 
-    /** A handler for one connection from a client to the listener of this name. */
+    /** A handler for one connection from an anonymous client to the listener of this name. */
     public ConnectionHandler client(String listener) {
         return quotas.admitting(new KafkaConnection(this, limits, false, listener));
+    }
+
+    /** A handler for one connection from a client that the listener's authenticator must identify first. */
+    public ConnectionHandler client(Authenticator authenticator) {
+        ListenerSettings listener = authenticator.settings();
+        KafkaConnection requests = new KafkaConnection(this, limits, false, listener.name());
+        return quotas.admitting(
+                switch (listener.protocol()) {
+                    case PLAINTEXT -> requests;
+                    case SSL -> new CertificateConnection(requests, authenticator);
+                    case SASL_PLAINTEXT, SASL_SSL -> new SaslConnection(requests, authenticator);
+                });
     }
 
     /** A handler for the requests of another broker, which may use the private APIs too and is not held back by limits. */

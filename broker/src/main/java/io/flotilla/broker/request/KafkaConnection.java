@@ -48,6 +48,10 @@ final class KafkaConnection implements ConnectionHandler {
     private boolean reading = true;
     private boolean waitingForBudget;
     private boolean closed;
+    private Principal principal;
+    private boolean paused;
+    /** Runs once no request is in flight; null unless {@link #pause} waits for that. */
+    private Runnable whenIdle;
 
     private record Waiting(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {}
 
@@ -58,6 +62,7 @@ final class KafkaConnection implements ConnectionHandler {
         this.logThrottle = dispatcher.table().logThrottle();
         this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
         this.peer = peer;
+        this.principal = peer ? Principal.BROKER : Principal.ANONYMOUS;
         this.listener = listener;
         this.id = dispatcher.nextConnectionId();
     }
@@ -95,6 +100,31 @@ final class KafkaConnection implements ConnectionHandler {
         startWaiting();
     }
 
+    String clientAddress() {
+        return clientAddress;
+    }
+
+    /** Sets who sends the requests from now on. */
+    void setPrincipal(Principal authenticated) {
+        principal = authenticated;
+    }
+
+    /** Reads nothing until {@link #resume}, and runs the task once all requests so far are answered. */
+    void pause(Runnable task) {
+        paused = true;
+        adjustReading();
+        if (inFlight.isEmpty()) {
+            task.run();
+        } else {
+            whenIdle = task;
+        }
+    }
+
+    void resume() {
+        paused = false;
+        adjustReading();
+    }
+
     private void receive(ByteBuf frame) {
         int frameBytes = frame.readableBytes();
         RequestHeader header = Frames.readRequestHeader(frame);
@@ -125,7 +155,7 @@ final class KafkaConnection implements ConnectionHandler {
                 (int) TimeUnit.NANOSECONDS.toMillis(waitedNanos),
                 false,
                 listener,
-                peer ? Principal.BROKER : connection.principal(),
+                principal,
                 Permissions.ALL);
     }
 
@@ -210,6 +240,10 @@ final class KafkaConnection implements ConnectionHandler {
             send(inFlight.poll());
         }
         dispatcher.budget().give(exchange.keptBytes());
+        if (whenIdle != null && inFlight.isEmpty()) {
+            connection.loop().execute(whenIdle);
+            whenIdle = null;
+        }
         adjustReading();
     }
 
@@ -233,7 +267,7 @@ final class KafkaConnection implements ConnectionHandler {
     }
 
     /** Gives up on the conversation: a missing answer would have the client take the next one for it. */
-    private void abandon(Throwable failure) {
+    void abandon(Throwable failure) {
         logThrottle.log(
                 LOG.atError().setCause(failure),
                 "Closing the connection with {}: a request cannot be answered",
@@ -250,6 +284,7 @@ final class KafkaConnection implements ConnectionHandler {
     private void adjustReading() {
         boolean exhausted = !peer && dispatcher.budget().exhausted();
         boolean wanted = !exhausted
+                && !paused
                 && waiting.isEmpty()
                 && !throttle.isMuted()
                 && inFlight.size() < limits.maxRequests()

@@ -15,6 +15,9 @@ import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
+import io.flotilla.wire.message.ClusterScramCredentialRecord;
+import io.flotilla.wire.message.ClusterScramKeyRecord;
+import io.flotilla.wire.message.ClusterScramRemovalRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.ClusterVotersRecord;
@@ -38,6 +41,9 @@ final class RandomChanges {
 
     /** Returns a record that may follow a state. */
     Message next(MetadataState state) {
+        if (random.nextInt(12) == 0) {
+            return userChange();
+        }
         return switch (random.nextInt(16)) {
             case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9));
             case 1 -> new ClusterVotersRecord(someBrokers());
@@ -59,6 +65,24 @@ final class RandomChanges {
                 Operation.READ,
                 random.nextBoolean());
         return AclRecords.of(acl, random.nextInt(3) == 0);
+    }
+
+    private Message userChange() {
+        String name = "user-" + random.nextInt(3);
+        byte mechanism = (byte) (1 + random.nextInt(2));
+        return switch (random.nextInt(4)) {
+            case 0 -> new ClusterScramKeyRecord(someBytes());
+            case 1 -> new ClusterScramRemovalRecord(name, mechanism);
+            default ->
+                new ClusterScramCredentialRecord(
+                        name, mechanism, 4096 + random.nextInt(9), someBytes(), someBytes(), someBytes());
+        };
+    }
+
+    private byte[] someBytes() {
+        byte[] bytes = new byte[8];
+        random.nextBytes(bytes);
+        return bytes;
     }
 
     private Message brokerChange(MetadataState state) {

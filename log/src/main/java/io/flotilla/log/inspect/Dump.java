@@ -22,6 +22,7 @@ import io.flotilla.log.snapshot.SegmentState;
 import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RaftEntryBatch;
+import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
 import io.flotilla.wire.record.TimestampType;
@@ -33,6 +34,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /** Says what is in the files of a log directory, in the order in which it stands there. Blocking; not thread-safe. */
@@ -41,6 +43,7 @@ public final class Dump {
 
     private final FileSystem files;
     private final boolean records;
+    private final BiPredicate<Path, Record> isSecret;
     private final Consumer<Fact> out;
 
     /**
@@ -48,6 +51,12 @@ public final class Dump {
      * @param out is given each fact
      */
     public Dump(FileSystem files, boolean records, Consumer<Fact> out) {
+        this(files, records, (file, record) -> false, out);
+    }
+
+    /** Like the shorter form, but hides the value of each record of a file for which {@code isSecret} holds. */
+    public Dump(FileSystem files, boolean records, BiPredicate<Path, Record> isSecret, Consumer<Fact> out) {
+        this.isSecret = isSecret;
         this.files = files;
         this.records = records;
         this.out = out;
@@ -137,13 +146,13 @@ public final class Dump {
                             walk.position(),
                             "no batch begins here; " + (walk.nextPosition() - walk.position()) + " bytes skipped");
                 } else {
-                    batch(walk);
+                    batch(file, walk);
                 }
             }
         }
     }
 
-    private void batch(SegmentWalk walk) {
+    private void batch(Path file, SegmentWalk walk) {
         RecordBatch batch = walk.batch();
         try {
             if (batch.isRaftEntry()) {
@@ -151,7 +160,10 @@ public final class Dump {
             } else {
                 out.accept(place(walk, records(batch)));
                 if (records && !batch.isControl()) {
-                    Records.forEach(batch, MOST_DECOMPRESSED_BYTES, record -> out.accept(RecordFacts.of(record)));
+                    Records.forEach(
+                            batch,
+                            MOST_DECOMPRESSED_BYTES,
+                            record -> out.accept(RecordFacts.of(record, isSecret.test(file, record))));
                 }
             }
         } catch (InvalidBatchException | IndexOutOfBoundsException e) {

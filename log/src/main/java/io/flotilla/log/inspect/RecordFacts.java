@@ -15,10 +15,14 @@ final class RecordFacts {
 
     private RecordFacts() {}
 
-    static Fact of(Record record) {
+    static Fact of(Record record, boolean hideValue) {
         Fact fact = new Fact("record").with("offset", record.offset()).withTime("timestamp", record.timestamp());
         add(fact, "key", record.key());
-        add(fact, "value", record.value());
+        if (hideValue) {
+            fact.with("value", "[hidden]");
+        } else {
+            add(fact, "value", record.value());
+        }
         for (RecordHeader header : record.headers()) {
             add(fact, "header." + header.key(), header.value());
         }

@@ -2,6 +2,7 @@ package io.flotilla.wire.sasl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -100,6 +101,14 @@ public enum ScramMechanism {
         } catch (GeneralSecurityException e) {
             throw unavailable(e);
         }
+    }
+
+    /** Turns 17 or more random bytes into a salt of the form that Kafka's tools create, so that no salt tells where it came from. */
+    public static byte[] salt(byte[] random) {
+        return new BigInteger(1, random)
+                .mod(BigInteger.ONE.shiftLeft(130))
+                .toString(36)
+                .getBytes(UTF_8);
     }
 
     /** Returns the exclusive or of two arrays of one length. */

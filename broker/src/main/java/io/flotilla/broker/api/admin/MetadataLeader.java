@@ -26,7 +26,7 @@ public final class MetadataLeader {
      * @return completes when its records are committed; fails with {@link ApiException}: NOT_CONTROLLER, which clients
      *     retry, when this broker does not lead or lost the lead meanwhile
      */
-    <R> CompletableFuture<R> run(Function<ClusterController, Outcome<R>> command) {
+    public <R> CompletableFuture<R> run(Function<ClusterController, Outcome<R>> command) {
         return host.submit(command).exceptionally(failure -> {
             throw translated(failure instanceof CompletionException ? failure.getCause() : failure);
         });

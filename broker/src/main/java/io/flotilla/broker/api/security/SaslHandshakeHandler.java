@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * SaslHandshake (17), versions 0 to 1: there is no authentication, and a client that is set up for it is told so, as by a listener of
- * Kafka without it. Java's gives up with that reason; were the connection closed, it would suspect the network and try for ever.
+ * SaslHandshake (17) where no login can start: on a listener without SASL, or in a session that never ends. Java's client gives up with
+ * this reason; were the connection closed, it would retry forever. The connection itself answers the handshake of a login.
  */
 public final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest, SaslHandshakeResponse> {
     @Override
@@ -23,7 +23,7 @@ public final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest,
 
     @Override
     public CompletableFuture<SaslHandshakeResponse> handle(RequestContext context, SaslHandshakeRequest request) {
-        throw new ApiException(ErrorCode.ILLEGAL_SASL_STATE, "there is no authentication on this listener");
+        throw new ApiException(ErrorCode.ILLEGAL_SASL_STATE, "no SASL login can start on this connection");
     }
 
     @Override

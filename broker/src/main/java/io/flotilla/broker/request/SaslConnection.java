@@ -1,0 +1,223 @@
+package io.flotilla.broker.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.broker.env.Closed;
+import io.flotilla.broker.env.Connection;
+import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.authn.Authenticator;
+import io.flotilla.broker.security.authn.SaslSession;
+import io.flotilla.broker.security.authn.SaslStep;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.FrameEncoder;
+import io.flotilla.wire.frame.Frames;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.MalformedMessageException;
+import io.flotilla.wire.message.RequestHeader;
+import io.flotilla.wire.message.SaslAuthenticateRequest;
+import io.flotilla.wire.message.SaslAuthenticateResponse;
+import io.flotilla.wire.message.SaslHandshakeRequest;
+import io.flotilla.wire.message.SaslHandshakeResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands in front of a {@link KafkaConnection} on a SASL listener. It answers the requests of a login itself, and lets others through only
+ * while a session holds; before the first login, only ApiVersions passes. Lives on its connection's loop.
+ */
+@NullMarked
+final class SaslConnection implements ConnectionHandler {
+    /** A client asks once, and again if it must fall back to an older version. */
+    private static final int MAX_API_VERSIONS = 4;
+
+    /** What the next frame must be. */
+    private enum Expecting {
+        HANDSHAKE,
+        /** SaslAuthenticate, after SaslHandshake 1. */
+        TOKEN,
+        /** A token without a request header, after SaslHandshake 0. */
+        BARE_TOKEN,
+        REQUEST,
+        /** Reading is paused, or the connection is closing. */
+        NOTHING
+    }
+
+    private final KafkaConnection requests;
+    private final Authenticator authenticator;
+
+    @SuppressWarnings("NullAway.Init") // set by opened
+    private Connection connection;
+
+    @SuppressWarnings("NullAway.Init") // set by opened
+    private SaslSession session;
+
+    private Expecting expecting = Expecting.HANDSHAKE;
+    private int apiVersionsRequests;
+
+    SaslConnection(KafkaConnection requests, Authenticator authenticator) {
+        this.requests = requests;
+        this.authenticator = authenticator;
+    }
+
+    @Override
+    public void opened(Connection connection) {
+        this.connection = connection;
+        requests.opened(connection);
+        session = authenticator.newSession(requests.clientAddress());
+    }
+
+    @Override
+    public void frame(Connection connection, ByteBuf frame) {
+        if (passes(frame)) {
+            requests.frame(connection, frame);
+            return;
+        }
+        try {
+            if (expecting == Expecting.BARE_TOKEN) {
+                evaluate(ByteBufUtil.getBytes(frame), null);
+            } else if (expecting != Expecting.NOTHING) {
+                receive(Frames.readRequestHeader(frame), frame);
+            }
+        } catch (MalformedMessageException e) {
+            refuse("the client sent a malformed request; check its security.protocol");
+        } finally {
+            frame.release();
+        }
+    }
+
+    @Override
+    public void writable(Connection connection) {
+        requests.writable(connection);
+    }
+
+    @Override
+    public void closed(Connection connection, Closed why) {
+        expecting = Expecting.NOTHING;
+        requests.closed(connection, why);
+    }
+
+    private boolean passes(ByteBuf frame) {
+        if (expecting == Expecting.HANDSHAKE) {
+            return isRequest(frame, ApiKey.API_VERSIONS) && ++apiVersionsRequests <= MAX_API_VERSIONS;
+        }
+        if (expecting != Expecting.REQUEST || (session.isLimited() && isRequest(frame, ApiKey.SASL_HANDSHAKE))) {
+            return false;
+        }
+        // No timer ends a session: an idle client re-authenticates only when it has something to send.
+        if (!session.admitsRequest()) {
+            pause(connection::close);
+            return false;
+        }
+        return true;
+    }
+
+    private static boolean isRequest(ByteBuf frame, ApiKey api) {
+        return frame.readableBytes() >= Short.BYTES && frame.getShort(frame.readerIndex()) == api.number();
+    }
+
+    private void receive(RequestHeader header, ByteBuf body) {
+        ApiKey expected = expecting == Expecting.TOKEN ? ApiKey.SASL_AUTHENTICATE : ApiKey.SASL_HANDSHAKE;
+        short version = header.requestApiVersion();
+        if (header.requestApiKey() != expected.number() || !expected.supports(version)) {
+            String sent = ApiKey.of(header.requestApiKey()).map(ApiKey::title).orElse("an unknown request");
+            refuse("the client sent " + sent + " version " + version + " instead of " + expected.title()
+                    + "; check its security.protocol");
+        } else if (expected == ApiKey.SASL_HANDSHAKE) {
+            String mechanism = SaslHandshakeRequest.read(body, version).mechanism();
+            pause(() -> handshake(mechanism, header));
+        } else {
+            evaluate(SaslAuthenticateRequest.read(body, version).authBytes(), header);
+        }
+    }
+
+    private void handshake(String mechanism, RequestHeader header) {
+        if (session.begin(mechanism)) {
+            send(new SaslHandshakeResponse(ErrorCode.NONE.code(), authenticator.mechanisms()), header);
+            resume(header.requestApiVersion() == 0 ? Expecting.BARE_TOKEN : Expecting.TOKEN);
+        } else {
+            fail(
+                    new SaslHandshakeResponse(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code(), authenticator.mechanisms()),
+                    header);
+        }
+    }
+
+    /** The header is null for a bare token. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the evaluation never fails, and the last stage handles the rest
+    private void evaluate(byte[] token, @Nullable RequestHeader header) {
+        pause(() -> session.evaluate(token, connection.loop())
+                .thenAccept(step -> answer(step, header))
+                .exceptionally(failure -> {
+                    requests.abandon(failure);
+                    return null;
+                }));
+    }
+
+    private void answer(SaslStep step, @Nullable RequestHeader header) {
+        if (step instanceof SaslStep.Challenge challenge) {
+            sendToken(challenge.token(), 0, header);
+            resume(header == null ? Expecting.BARE_TOKEN : Expecting.TOKEN);
+        } else if (step instanceof SaslStep.Success success) {
+            requests.setPrincipal(Principal.user(success.user()));
+            connection.authenticated();
+            sendToken(success.token(), success.lifetimeMs(), header);
+            resume(Expecting.REQUEST);
+        } else if (step instanceof SaslStep.Failure failure) {
+            fail(
+                    SaslAuthenticateResponse.builder()
+                            .errorCode(ErrorCode.SASL_AUTHENTICATION_FAILED.code())
+                            .errorMessage(failure.message())
+                            .build(),
+                    header);
+        } else {
+            connection.close();
+        }
+    }
+
+    private void sendToken(String token, long lifetimeMs, @Nullable RequestHeader header) {
+        byte[] bytes = token.getBytes(UTF_8);
+        if (header == null) {
+            connection.send(connection.allocator().buffer(bytes.length).writeBytes(bytes));
+        } else {
+            send(new SaslAuthenticateResponse(ErrorCode.NONE.code(), null, bytes, lifetimeMs), header);
+        }
+    }
+
+    private void send(ApiMessage response, RequestHeader header) {
+        connection.send(FrameEncoder.response(
+                connection.allocator(), response, header.requestApiVersion(), header.correlationId()));
+    }
+
+    private void refuse(String reason) {
+        session.refuse(reason);
+        pause(() -> afterFailureDelay(connection::close));
+    }
+
+    /** A bare token has no place for an error, so its sender sees only the connection close. */
+    private void fail(ApiMessage response, @Nullable RequestHeader header) {
+        afterFailureDelay(() -> {
+            if (header != null) {
+                send(response, header);
+            }
+            connection.close();
+        });
+    }
+
+    private void afterFailureDelay(Runnable task) {
+        connection.loop().schedule(task, authenticator.failureDelayMs());
+    }
+
+    /** Stops reading, and runs the task once the earlier requests are answered, so that responses keep their order. */
+    private void pause(Runnable task) {
+        expecting = Expecting.NOTHING;
+        requests.pause(task);
+    }
+
+    private void resume(Expecting next) {
+        expecting = next;
+        requests.resume();
+    }
+}

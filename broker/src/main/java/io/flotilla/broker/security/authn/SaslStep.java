@@ -1,0 +1,45 @@
+package io.flotilla.broker.security.authn;
+
+import org.jspecify.annotations.Nullable;
+
+/** The broker's reaction to one token from a client. */
+public sealed interface SaslStep {
+    /** The client must answer this token. */
+    record Challenge(String token) implements SaslStep {}
+
+    /**
+     * The client has proved who it is.
+     *
+     * @param token the broker's last token, possibly empty
+     * @param lifetimeMs how long the proof holds; positive, or {@link #UNLIMITED}
+     */
+    record Success(String user, String token, long lifetimeMs) implements SaslStep {
+        /** The lifetime that never ends, as the protocol writes it. */
+        public static final long UNLIMITED = 0;
+    }
+
+    /**
+     * The login is refused. Clients treat this as fatal.
+     *
+     * @param user the name that the client claimed, if it got that far
+     * @param reason for the operator; never contains text from the client
+     * @param message for the client
+     */
+    record Failure(@Nullable String user, String reason, String message) implements SaslStep {
+        /** Refuses for a reason that the client may know. */
+        public static Failure of(@Nullable String user, String reason) {
+            return new Failure(user, reason, "Authentication failed: " + reason);
+        }
+
+        /** Refuses without telling the client whether the user exists. */
+        static Failure badCredentials(String user, boolean userExists) {
+            return new Failure(
+                    user,
+                    userExists ? "wrong password" : "unknown user",
+                    "Authentication failed: Invalid username or password");
+        }
+    }
+
+    /** The broker cannot decide now. It closes the connection without an error, so that the client tries again. */
+    record Unavailable(String reason) implements SaslStep {}
+}

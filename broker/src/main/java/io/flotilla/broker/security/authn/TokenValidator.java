@@ -1,0 +1,104 @@
+package io.flotilla.broker.security.authn;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import io.flotilla.broker.config.ListenerSettings;
+import io.flotilla.broker.config.SaslProperties;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.security.authn.SaslMessages.Bearer;
+import io.flotilla.broker.security.authn.SaslStep.Failure;
+import java.security.Key;
+import java.text.ParseException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a JWT proves an identity: by its algorithm, signature, issuer, audience and times. It reads no claim before the
+ * signature is verified, and never takes a key or a URL from the token. Thread-safe.
+ */
+final class TokenValidator {
+    /** The one failure that newer keys can cure. */
+    static final SaslStep UNKNOWN_KEY = Failure.of(null, "no key of the issuer verifies the token's signature");
+
+    private final Set<JWSAlgorithm> algorithms;
+    private final String issuer;
+    private final List<String> audiences;
+    private final String userClaim;
+    private final long skewMs;
+    private final Clock clock;
+
+    TokenValidator(ListenerSettings settings, Clock clock) {
+        String mechanism = SaslProperties.OAUTHBEARER;
+        this.algorithms = settings.get(mechanism, SaslProperties.ALGORITHMS).stream()
+                .map(JWSAlgorithm::parse)
+                .collect(Collectors.toUnmodifiableSet());
+        this.issuer = settings.get(mechanism, SaslProperties.ISSUER);
+        this.audiences = settings.get(mechanism, SaslProperties.AUDIENCE);
+        this.userClaim = settings.get(mechanism, SaslProperties.USER_CLAIM);
+        this.skewMs = 1000L * settings.get(mechanism, SaslProperties.CLOCK_SKEW_SECONDS);
+        this.clock = clock;
+    }
+
+    /** Returns a success or a failure. Takes up to milliseconds, so never call it on an event loop. */
+    SaslStep validate(Bearer message, JWKSet keys) {
+        try {
+            SignedJWT token = SignedJWT.parse(message.token());
+            if (!algorithms.contains(token.getHeader().getAlgorithm())) {
+                return Failure.of(null, "the token's algorithm is not in " + SaslProperties.ALGORITHMS);
+            }
+            return isSigned(token, keys) ? checkClaims(token.getJWTClaimsSet(), message) : UNKNOWN_KEY;
+        } catch (ParseException | JOSEException | RuntimeException e) {
+            // The library's messages quote the token.
+            return Failure.of(null, "the token is not a signed JWT");
+        }
+    }
+
+    private boolean isSigned(SignedJWT token, JWKSet keys) throws JOSEException {
+        for (Key key : new JWSVerificationKeySelector<>(algorithms, new ImmutableJWKSet<>(keys))
+                .selectJWSKeys(token.getHeader(), null)) {
+            if (token.verify(new DefaultJWSVerifierFactory().createJWSVerifier(token.getHeader(), key))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private SaslStep checkClaims(JWTClaimsSet claims, Bearer message) {
+        if (!(claims.getClaim(userClaim) instanceof String user) || user.isBlank()) {
+            return Failure.of(null, "the token has no claim " + userClaim);
+        }
+        if (!issuer.equals(claims.getIssuer())) {
+            return Failure.of(user, "the token's issuer is not " + SaslProperties.ISSUER);
+        }
+        if (audiences.stream().noneMatch(claims.getAudience()::contains)) {
+            return Failure.of(user, "the token's audience is not in " + SaslProperties.AUDIENCE);
+        }
+        if (!message.authorizationId().isEmpty() && !message.authorizationId().equals(user)) {
+            return Failure.of(user, "the authorization id differs from the token's user");
+        }
+        return checkTimes(claims, user);
+    }
+
+    private SaslStep checkTimes(JWTClaimsSet claims, String user) {
+        long now = clock.millis();
+        if (claims.getNotBeforeTime() != null
+                && claims.getNotBeforeTime().toInstant().toEpochMilli() > now + skewMs) {
+            return Failure.of(user, "the token is not valid yet");
+        }
+        if (claims.getExpirationTime() == null) {
+            return Failure.of(user, "the token has no expiry");
+        }
+        long expiresAt = claims.getExpirationTime().toInstant().toEpochMilli();
+        if (expiresAt <= now - skewMs) {
+            return Failure.of(user, "the token has expired");
+        }
+        return new SaslStep.Success(user, "", expiresAt > now ? expiresAt - now : expiresAt + skewMs - now);
+    }
+}
