@@ -1,5 +1,6 @@
 package io.flotilla.sim;
 
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
@@ -10,10 +11,13 @@ import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsResponse;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DeleteAclsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteRecordsResponse;
 import io.flotilla.wire.message.DeleteTopicsRequest;
@@ -105,6 +109,19 @@ final class AdminWorkload {
             history.add(new Event.TopicDeleted(spare()));
             client.after(0, () -> deleteTopic(spare()));
         }
+    }
+
+    /** Adds an ACL or removes those of a user. {@link ImageCheck} then compares the brokers' ACLs. */
+    void createOrDeleteAcls() {
+        String user = "User:" + random.nextInt(3);
+        byte any = 1;
+        ApiMessage request = random.nextInt(3) == 0
+                ? new DeleteAclsRequest(List.of(new DeleteAclsRequest.Filter(any, null, any, user, null, any, any)))
+                : new CreateAclsRequest(List.of(new CreateAclsRequest.Creation(
+                        TOPIC, spare(), (byte) random.nextInt(3, 5), user, "*", Operation.READ.code(), (byte)
+                                random.nextInt(2, 4))));
+        client.after(
+                0, () -> client.call(directory.anyBroker(), request, ApiMessage.class, TIMEOUT_MS, response -> {}));
     }
 
     /** Every other one has a name that there was before. */

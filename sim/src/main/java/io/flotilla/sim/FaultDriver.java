@@ -105,7 +105,12 @@ final class FaultDriver {
             case REASSIGN -> admin.reassign(fewestVoters());
             case MOVE_DIRECTORY -> moveDirectory();
             case TRANSFER -> admin.transferLeader();
-            case TOPICS -> admin.createOrDeleteTopic();
+            case TOPICS -> {
+                admin.createOrDeleteTopic();
+                if (cluster.hasAcls()) {
+                    admin.createOrDeleteAcls();
+                }
+            }
             case MORE_PARTITIONS -> admin.addPartition();
             case DELETE_RECORDS -> admin.deleteRecords();
             case RETENTION -> admin.changeRetention();

@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.Broker;
+import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metrics.Metrics;
@@ -27,6 +28,7 @@ final class SimCluster {
 
     private final boolean twoDirectories;
     private final boolean holdsLevels;
+    private final boolean hasAcls;
     /** 0 for a cluster that writes no metadata snapshots. */
     private final int snapshotIntervalMs;
 
@@ -42,6 +44,8 @@ final class SimCluster {
         long redoBytes = random.nextInt(4) == 0 ? 0 : 4096L << 2 * random.nextInt(5);
         holdsLevels = random.nextInt(3) == 0;
         snapshotIntervalMs = random.nextInt(5) == 0 ? 0 : 1 << 2 * random.nextInt(6);
+        // Some of the clusters that write snapshots. No wrong variant concerns ACLs.
+        hasAcls = variant.equals(Variant.RIGHT) && (snapshotIntervalMs == 16 || snapshotIntervalMs == 256);
         for (int id = 1; id <= size; id++) {
             SimBroker broker = new SimBroker(
                     id,
@@ -92,6 +96,11 @@ final class SimCluster {
         properties.put("group.initial.rebalance.delay.ms", "100");
         properties.put("feature.auto.upgrade.enable", String.valueOf(!holdsLevels));
         properties.put("metadata.log.max.snapshot.interval.ms", String.valueOf(snapshotIntervalMs));
+        if (hasAcls) {
+            properties.put("authorizer.class.name", AuthorizerProperties.STANDARD);
+            properties.put("super.users", "User:ANONYMOUS");
+            properties.put("inter.broker.secret", "known-to-the-brokers-only");
+        }
         if (prompt) {
             properties.put("raft.election.timeout.ms", "400");
         }
@@ -106,6 +115,10 @@ final class SimCluster {
 
     boolean hasTwoDirectories() {
         return twoDirectories;
+    }
+
+    boolean hasAcls() {
+        return hasAcls;
     }
 
     /** Whether feature levels rise only on request. */

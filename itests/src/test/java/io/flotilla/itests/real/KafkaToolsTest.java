@@ -1,6 +1,7 @@
 package io.flotilla.itests.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -322,6 +323,45 @@ final class KafkaToolsTest {
                     .contains("flotilla.version was upgraded to 2.");
             Await.until(
                     "the broker reports the new level", () -> new Clients(cluster.bootstrap()).formatVersion(1) == 2);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void acls() throws Exception {
+        assumeTrue(Command.of("kcat", "-V").works(), "kcat is not installed; on Debian: apt-get install kcat");
+        Map<String, String> secured = Map.of(
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found",
+                "true");
+        try (ProcessCluster cluster = ProcessCluster.start(1, TestDirectory.empty("tool-acls"), secured)) {
+            Command acls = tool(TOOLS + "AclCommand").and("--bootstrap-server", cluster.bootstrap());
+            Command alice = acls.and(
+                    "--allow-principal",
+                    "User:alice",
+                    "--producer",
+                    "--topic",
+                    "ord",
+                    "--resource-pattern-type",
+                    "prefixed");
+            Command produce = Command.of("kcat", "-P", "-b", cluster.bootstrap(), "-t", "orders")
+                    .reading(List.of("one"));
+
+            alice.and("--add").run().orFail();
+            assertThat(acls.and("--list", "--topic", "orders", "--resource-pattern-type", "match")
+                            .run()
+                            .orFail()
+                            .output())
+                    .contains(
+                            "name=ord, patternType=PREFIXED",
+                            "principal=User:alice, host=*, operation=WRITE, permissionType=ALLOW");
+            assertThat(produce.run().toString()).contains("Topic authorization failed");
+            Await.untilAsserted(() ->
+                    assertThat(cluster.data(1).resolve("audit.jsonl")).content().contains("\"event\":\"denied\""));
+
+            alice.and("--remove", "--force").run().orFail();
+            produce.run().orFail();
         }
     }
 

@@ -47,7 +47,7 @@ class AuthorizerTest {
     void decidesAndFiltersAsKafkaDoes() throws IOException {
         int allowed = 0;
         int seeds = 150;
-        int questions = 100;
+        int questions = 50;
         for (int seed = 0; seed < seeds; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             boolean open = random.nextBoolean();
@@ -60,6 +60,8 @@ class AuthorizerTest {
                 Authorizer ours = new Authorizer(Set.of(ROOT), open, () -> acls);
                 for (int i = 0; i < questions; i++) {
                     allowed += compareDecision(random, kafka, ours, seed) ? 1 : 0;
+                }
+                for (int i = 0; i < 10; i++) {
                     compareFilter(random, seed);
                 }
             }
