@@ -7,6 +7,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +20,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaBroker;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
@@ -133,6 +138,20 @@ final class FlotillaCluster implements ClusterInstance {
                 running().mapToLong(broker -> broker.image().offset()).max().orElse(-1);
         awaitEvery("has applied metadata offset " + newest, node -> node.running().stream()
                 .allMatch(broker -> broker.image().offset() >= newest));
+    }
+
+    @Override
+    public void waitAcls(AclBindingFilter filter, Collection<AccessControlEntry> entries) throws InterruptedException {
+        try (Admin admin = admin()) {
+            waitForCondition(
+                    () -> admin.describeAcls(filter).values().get().stream()
+                            .map(AclBinding::entry)
+                            .collect(Collectors.toSet())
+                            .equals(Set.copyOf(entries)),
+                    WAIT_MS,
+                    "the ACLs of " + filter + " are " + entries);
+        }
+        ensureConsistentMetadata();
     }
 
     private void awaitEvery(String what, Predicate<Node> condition) {

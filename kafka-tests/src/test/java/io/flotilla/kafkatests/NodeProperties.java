@@ -7,6 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.test.JaasUtils;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.server.config.ReplicationConfigs;
 
@@ -61,9 +64,29 @@ final class NodeProperties {
         properties.put("num.network.threads", "1");
         properties.put("log.cleaner.dedupe.buffer.size", String.valueOf(2 << 20));
         properties.put("feature.auto.upgrade.enable", String.valueOf(!TransactionVersion.isFixed(cluster)));
+        if (cluster.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {
+            properties.putAll(saslAndAcls());
+        }
         properties.putAll(cluster.serverProperties());
         properties.putAll(cluster.perServerOverrideProperties().getOrDefault(id, Map.of()));
         properties.keySet().removeAll(MISTAKES);
         return properties;
+    }
+
+    /** The users and the authorizer that Kafka's test kit gives a SASL cluster. */
+    private static Map<String, String> saslAndAcls() {
+        return Map.of(
+                "sasl.enabled.mechanisms", "PLAIN",
+                "sasl.jaas.config",
+                        "%s required user_%s=\"%s\" user_%s=\"%s\";"
+                                .formatted(
+                                        PlainLoginModule.class.getName(),
+                                        JaasUtils.KAFKA_PLAIN_ADMIN,
+                                        JaasUtils.KAFKA_PLAIN_ADMIN_PASSWORD,
+                                        JaasUtils.KAFKA_PLAIN_USER1,
+                                        JaasUtils.KAFKA_PLAIN_USER1_PASSWORD),
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users", "User:" + JaasUtils.KAFKA_PLAIN_ADMIN,
+                "inter.broker.secret", "the secret of the test cluster");
     }
 }

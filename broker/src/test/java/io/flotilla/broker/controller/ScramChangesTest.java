@@ -1,0 +1,101 @@
+package io.flotilla.broker.controller;
+
+import static io.flotilla.wire.sasl.ScramMechanism.SCRAM_SHA_256;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Upsertion;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+public final class ScramChangesTest {
+    private static final byte[] KEY = new byte[ScramUsers.KEY_BYTES];
+    private static final Upsertion ALICE = upsertion("alice", "pencil");
+
+    private final Controllers controller = atFormatTwo();
+
+    /** Returns the users of a cluster with one SCRAM-SHA-256 credential. */
+    public static ScramUsers usersWith(String name, String password) {
+        Controllers controller = atFormatTwo();
+        alter(controller, List.of(), List.of(upsertion(name, password)));
+        return controller.image().scramUsers();
+    }
+
+    @Test
+    void noCredentialIsWrittenAtFormatVersionOne() {
+        Controllers old = Controllers.withBrokers(1);
+        int records = old.log.size();
+        assertThat(alter(old, List.of(), List.of(ALICE))).containsExactly(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(old.log).hasSize(records);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 1, 4096, 8, 32, UNACCEPTABLE_CREDENTIAL",
+        "bob, 3, 4096, 8, 32, UNSUPPORTED_SASL_MECHANISM",
+        "bob, 1, 4095, 8, 32, UNACCEPTABLE_CREDENTIAL",
+        "bob, 1, 16385, 8, 32, UNACCEPTABLE_CREDENTIAL",
+        "bob, 1, 4096, 0, 32, UNACCEPTABLE_CREDENTIAL",
+        "bob, 2, 4096, 8, 32, UNACCEPTABLE_CREDENTIAL"
+    })
+    void aBadCredentialFailsOnlyItsUser(String name, byte type, int iterations, int salt, int salted, ErrorCode error) {
+        Upsertion bad = new Upsertion(name, type, iterations, new byte[salt], new byte[salted]);
+        assertThat(alter(controller, List.of(), List.of(bad, ALICE))).containsExactly(error, ErrorCode.NONE);
+        assertThat(controller.image().scramUsers().byName()).containsOnlyKeys("alice");
+    }
+
+    @Test
+    void aUsersChangesApplyTogetherOrNotAtAll() {
+        assertThat(alter(controller, List.of(), List.of(ALICE, ALICE))).containsExactly(ErrorCode.DUPLICATE_RESOURCE);
+        assertThat(alter(controller, List.of(new Deletion("alice", (byte) 2)), List.of(ALICE)))
+                .containsExactly(ErrorCode.RESOURCE_NOT_FOUND);
+        assertThat(controller.image().scramUsers()).isEqualTo(ScramUsers.NONE);
+    }
+
+    @Test
+    void theNextLeaderKnowsTheUsersAndDoesNotRecreateADeletedFirstOne() {
+        AlterUserScramCredentialsRequest first = new AlterUserScramCredentialsRequest(List.of(), List.of(ALICE));
+        controller.run(machine -> machine.initializeUsers(first, KEY));
+        Controllers next = controller.afterLossFrom(controller.log.size(), 2);
+
+        assertThat(alter(next, List.of(new Deletion("alice", (byte) 1)), List.of()))
+                .containsExactly(ErrorCode.NONE);
+        next.run(machine -> machine.initializeUsers(first, KEY));
+
+        assertThat(next.image().scramUsers().byName()).isEmpty();
+    }
+
+    private static Controllers atFormatTwo() {
+        Controllers controller = Controllers.withBrokers(1);
+        controller.run(machine -> new Outcome<>(
+                List.of(RecordType.encode(
+                        FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 2)).toRecord())),
+                null));
+        return controller;
+    }
+
+    private static Upsertion upsertion(String name, String password) {
+        byte[] salt = {1, 2, 3};
+        return new Upsertion(
+                name, SCRAM_SHA_256.type(), 4096, salt, SCRAM_SHA_256.saltedPassword(password, salt, 4096));
+    }
+
+    private static List<ErrorCode> alter(Controllers controller, List<Deletion> deletions, List<Upsertion> upsertions) {
+        return controller
+                .run(machine -> machine.alterUsers(new AlterUserScramCredentialsRequest(deletions, upsertions), KEY))
+                .results()
+                .stream()
+                .map(result -> ErrorCode.of(result.errorCode()))
+                .toList();
+    }
+}
