@@ -57,6 +57,9 @@ final class FlotillaCluster implements ClusterInstance {
         if (started()) {
             return;
         }
+        // Loading this helper takes seconds. A test that did so after initTransactions could outlast its transactional
+        // id.
+        kafka.utils.TestUtils.producerRecordWithExpectedTransactionStatus("unused", 0, "", "", true);
         List<Integer> voterPorts =
                 Stream.generate(Ports::next).limit(config.numBrokers()).toList();
         // Kafka's helper deletes the directory when the JVM exits.
