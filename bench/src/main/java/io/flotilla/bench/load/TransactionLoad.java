@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * A program whose producers each commit one transaction after another: 10 records of 1 KB over 4 partitions, with the client's
  * default settings. After a warm-up of the same length it measures, and prints one line of JSON.
  *
- * <p>The commit time is that of {@code commitTransaction}, which also sends the records that are still buffered.
+ * <p>The commit time is that of {@code flush} and {@code commitTransaction} together.
  */
 @NullMarked
 public final class TransactionLoad {
@@ -83,6 +83,8 @@ public final class TransactionLoad {
                 producer.send(new ProducerRecord<>(topic, i % Transactions.PARTITIONS, null, value));
             }
             long committing = System.nanoTime();
+            // Without it, kafka-clients 4.3 may send EndTxn ahead of the records when its sender is descheduled.
+            producer.flush();
             producer.commitTransaction();
             commits.add(System.nanoTime() - committing);
         }
