@@ -1,5 +1,11 @@
 package io.flotilla.cli;
 
+import io.flotilla.broker.config.ConfigException;
+import io.flotilla.cli.local.ClusterPlan;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.ClientSecurity;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.client.KafkaClient;
@@ -31,6 +37,8 @@ final class ClusterCommand implements Runnable {
     private static final int MAX_PORT = 65_535;
     private static final long START_TIMEOUT_MS = 60_000;
     private static final long STOP_TIMEOUT_MS = 30_000;
+    private static final int FIRST_LOGIN_ATTEMPTS = 20;
+    private static final long LOGIN_PAUSE_MS = 500;
     private static final String READY = "ready";
 
     @Spec
@@ -69,19 +77,39 @@ final class ClusterCommand implements Runnable {
                             converter = HeapSize.class,
                             description = "Heap of each broker, such as 1GB (default: 512m).")
                     String heap,
+            @Option(
+                            names = "--secure",
+                            description = "Create the cluster with TLS, SCRAM-SHA-512 and ACLs. Writes DIR/ca.pem, and"
+                                    + " DIR/admin.properties for the super user.")
+                    boolean secure,
+            @Option(
+                            names = "--set",
+                            paramLabel = "NAME=VALUE",
+                            description = "Set a property in the server.properties of all brokers. Repeatable.")
+                    List<String> assignments,
             @Option(names = "--clean", description = "Delete the cluster's data and settings first.") boolean clean)
             throws IOException, InterruptedException {
         checkRange("--brokers", brokers, LocalCluster.MAX_BROKERS);
         checkRange("--base-port", basePort, MAX_PORT - LocalCluster.MAX_BROKERS - LocalCluster.METRICS_OFFSET);
+        Map<String, String> settings = settings(assignments);
         LocalCluster cluster = LocalCluster.open(dir());
-        if (clean) {
-            cluster = cleaned(cluster);
-        }
-        if (cluster.brokers().isEmpty()) {
-            cluster = created(brokers == null ? DEFAULT_BROKERS : brokers, basePort == null ? DEFAULT_PORT : basePort);
+        boolean isNew = clean || cluster.brokers().isEmpty();
+        if (isNew) {
+            int count = brokers == null ? DEFAULT_BROKERS : brokers;
+            int port = basePort == null ? DEFAULT_PORT : basePort;
+            // Checks the settings before --clean deletes anything.
+            ClusterPlan plan = new ClusterPlan(dir(), count, port, secure, settings);
+            if (clean) {
+                clean(cluster);
+            }
+            LocalCluster.requirePorts(count, port);
+            cluster = created(plan);
+        } else {
+            cluster.requireValid();
+            requireSame(cluster, brokers, basePort, secure);
+            cluster = cluster.with(settings);
         }
         cluster.requireValid();
-        requireSame(cluster, brokers, basePort);
         PrintWriter out = out();
         if (cluster.running().size() == cluster.brokers().size()
                 && cluster.brokers().stream().allMatch(LocalBroker::ready)) {
@@ -97,7 +125,7 @@ final class ClusterCommand implements Runnable {
                 broker -> out.printf(
                         "  broker %d  %s  ready after %.1f s%n",
                         broker.id(), broker.address(), (System.nanoTime() - begin) / 1e9));
-        awaitMembers(cluster);
+        awaitMembers(cluster, isNew);
         printReady(out, cluster);
         return 0;
     }
@@ -172,26 +200,40 @@ final class ClusterCommand implements Runnable {
         return running.size() == cluster.brokers().size() ? 0 : 1;
     }
 
-    private static LocalCluster cleaned(LocalCluster cluster) throws IOException {
+    private static void clean(LocalCluster cluster) throws IOException {
         if (!cluster.running().isEmpty()) {
             throw new CommandException(
                     "the cluster in " + cluster.dir() + " is running; stop it before --clean: flotilla cluster stop");
         }
         LocalCluster.delete(cluster.dir());
-        return LocalCluster.open(cluster.dir());
     }
 
-    private LocalCluster created(int brokers, int basePort) throws IOException {
-        LocalCluster.requirePorts(brokers, basePort);
+    private Map<String, String> settings(List<String> assignments) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String assignment : assignments == null ? List.<String>of() : assignments) {
+            String[] parts = assignment.split("=", 2);
+            if (parts.length < 2 || parts[0].isBlank()) {
+                throw new ParameterException(spec.commandLine().getSubcommands().get("start"), "--set takes NAME=VALUE");
+            }
+            settings.put(parts[0].strip(), parts[1].strip());
+        }
+        return settings;
+    }
+
+    private static LocalCluster created(ClusterPlan plan) throws IOException {
         try {
-            return LocalCluster.create(dir(), brokers, basePort);
+            return plan.create();
         } catch (AccessDeniedException e) {
             throw new CommandException("you may not write to " + e.getFile() + "; choose another place with --dir");
         }
     }
 
-    /** A cluster's size and ports are settled when it is made. */
-    private static void requireSame(LocalCluster cluster, Integer brokers, Integer basePort) {
+    /** A cluster's size, ports and security are settled when it is made. */
+    private static void requireSame(LocalCluster cluster, Integer brokers, Integer basePort, boolean secure) {
+        if (secure && !cluster.isSecure()) {
+            throw new CommandException(cluster.dir() + " holds a cluster that was created without --secure; choose"
+                    + " another --dir, or delete it with --clean");
+        }
         int port = cluster.brokers().get(0).address().port();
         boolean same =
                 (brokers == null || brokers == cluster.brokers().size()) && (basePort == null || basePort == port);
@@ -209,22 +251,65 @@ final class ClusterCommand implements Runnable {
     }
 
     /** Ready brokers know themselves; a cluster is up when they know each other. */
-    private static void awaitMembers(LocalCluster cluster) throws InterruptedException {
-        try (KafkaClient client = KafkaClient.connect(cluster.bootstrap(), START_TIMEOUT_MS)) {
-            client.awaitBrokers(cluster.brokers().size());
+    private void awaitMembers(LocalCluster cluster, boolean isNew) throws InterruptedException {
+        if (!cluster.isSecure() && !cluster.brokers().get(0).isPlaintext()) {
+            return;
         }
+        // A new cluster creates its first user moments after its brokers are ready.
+        for (int attempts = isNew ? FIRST_LOGIN_ATTEMPTS : 1; ; attempts--) {
+            try (KafkaClient client =
+                    KafkaClient.connect(cluster.bootstrap(), security(cluster), START_TIMEOUT_MS, failure -> false)) {
+                client.awaitBrokers(cluster.brokers().size());
+                return;
+            } catch (ClientException e) {
+                if (!e.isAuthenticationFailure()) {
+                    throw e;
+                }
+                if (attempts == 1) {
+                    warnOfAdminFile(cluster.adminFile() + ": " + e.getMessage());
+                    return;
+                }
+            } catch (ConfigException e) {
+                warnOfAdminFile(e.getMessage());
+                return;
+            }
+            Thread.sleep(LOGIN_PAUSE_MS);
+        }
+    }
+
+    /** The brokers run even if the super user's password has changed or the file has moved. */
+    private void warnOfAdminFile(String problem) {
+        spec.commandLine().getErr().println("flotilla: the brokers are ready, but " + problem);
+    }
+
+    private static ClientSecurity security(LocalCluster cluster) {
+        return cluster.isSecure() ? new CommandConfig(cluster.adminFile()).security() : ClientSecurity.PLAINTEXT;
     }
 
     private void printReady(PrintWriter out, LocalCluster cluster) {
         LocalBroker first = cluster.brokers().get(0);
-        String option = first.address().port() == DEFAULT_PORT ? "" : " --bootstrap " + first.address();
+        String option =
+                cluster.isSecure() || first.address().port() == DEFAULT_PORT ? "" : " --bootstrap " + first.address();
         out.println();
         out.println("Flotilla is ready: bootstrap.servers=" + cluster.bootstrap());
+        if (cluster.isSecure()) {
+            out.println("Clients need SASL_SSL and ACLs. They must trust " + cluster.caFile());
+            out.println("The super user's client properties are in " + cluster.adminFile());
+        }
         out.println();
         out.println("Try:");
+        if (cluster.isSecure()) {
+            String quoted = cluster.adminFile().toString().replace("'", "'\\''");
+            out.println("  export FLOTILLA_COMMAND_CONFIG='" + quoted + "'");
+        }
         out.println("  bin/flotilla topic create hello --partitions 3" + option);
         out.println("  echo 'hello, world' | bin/flotilla produce hello" + option);
         out.println("  bin/flotilla consume hello --from-beginning --max-messages 1" + option);
+        if (cluster.isSecure()) {
+            out.println("  bin/flotilla user create alice --out alice.properties");
+            out.println("  bin/flotilla acl create --user alice --producer --topic hello");
+            out.println("  echo 'from alice' | bin/flotilla produce hello --command-config alice.properties");
+        }
         out.println("  bin/flotilla cluster stop" + (dir == null ? "" : " --dir " + dir));
     }
 

@@ -41,6 +41,9 @@ import picocli.CommandLine.Spec;
             GroupCommand.class,
             TransactionCommand.class,
             PartitionCommand.class,
+            UserCommand.class,
+            AclCommand.class,
+            QuotaCommand.class,
             LogCommand.class,
             VersionCommand.class,
             WarmUpCommand.class,
@@ -161,6 +164,9 @@ public final class Flotilla implements Runnable {
         public <K> K create(Class<K> type) throws Exception {
             if (type == ProduceCommand.class) {
                 return type.cast(new ProduceCommand(in));
+            }
+            if (type == UserCommand.class) {
+                return type.cast(new UserCommand(in));
             }
             if (type == ConsumeCommand.class) {
                 return type.cast(new ConsumeCommand(out));

@@ -69,7 +69,7 @@ final class VerifyCommand implements Callable<Integer> {
                     throw new CommandException("no broker that answers has a replica of " + wanted);
                 }
             }
-            try (ReplicaComparison comparison = new ReplicaComparison(reports.brokers())) {
+            try (ReplicaComparison comparison = new ReplicaComparison(client, reports.brokers())) {
                 for (String wanted : all ? known.keySet() : names()) {
                     results.add(compare(comparison, known.get(wanted)));
                     if (!json) {

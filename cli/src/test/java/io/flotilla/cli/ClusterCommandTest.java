@@ -37,6 +37,22 @@ class ClusterCommandTest extends CommandFixture {
     }
 
     @Test
+    void aRefusedOptionChangesNothing() throws IOException {
+        LocalCluster.create(dir, 2, 19_092);
+        Path file = dir.resolve("broker-1/server.properties");
+        String before = Files.readString(file);
+        String place = "--dir=" + dir;
+
+        assertThat(flotilla("cluster", "start", place, "--set", "num.partitions=0")).isEqualTo(2);
+        assertThat(flotilla("cluster", "start", place, "--set", "num.partitons=1", "--clean")).isEqualTo(2);
+        assertThat(flotilla("cluster", "start", place, "--set", "node.id=1")).isEqualTo(2);
+        assertThat(flotilla("cluster", "start", place, "--secure")).isEqualTo(1);
+
+        assertThat(err()).contains("'0' is not allowed", "num.partitons", "its own value", "without --secure");
+        assertThat(file).hasContent(before);
+    }
+
+    @Test
     void oneBrokerThatIsMisconfiguredDoesNotHideTheOthers() throws IOException {
         LocalCluster.create(dir, 3, 19_092);
         Path file = dir.resolve("broker-2/server.properties");

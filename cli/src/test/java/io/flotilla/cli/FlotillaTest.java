@@ -37,7 +37,19 @@ class FlotillaTest extends CommandFixture {
             cluster start --heap lots                | 'lots' is not a size
             cluster start --broke 1                  | Did you mean: --brokers?
             topic creat t                            | Did you mean: flotilla topic create
-            topic list -b SSL://127.0.0.1:1          | SSL is not supported
+            topic list -b SSL://127.0.0.1:1          | SSL needs --command-config
+            topic list --command-config /no/such     | /no/such: does not exist or is not readable
+            cluster start --set num.partitions       | --set takes NAME=VALUE
+            user                                     | Say what to do: list, create or delete.
+            user create alice                        | The password is empty
+            user create alice --out alice.properties | --out copies from --command-config
+            acl create --topic t --producer          | Name the user
+            acl create --user a --topic t            | Name the rights
+            acl create --user a --group g --operation write | WRITE does not apply to a GROUP
+            acl create --user a --topic t --operation eat   | 'eat' is not an operation
+            acl delete                               | Name a user or a resource.
+            quota create producer_byte_rate=1        | Name whom the quota limits
+            quota list --user a --default-user       | exclude each other
             cluster start --base-port 65000          | --base-port must be 1 to
             partition                                | Say what to do: explain, recover or verify.
             partition recover                        | Name the partitions, or say --all.
@@ -103,6 +115,9 @@ class FlotillaTest extends CommandFixture {
                 "group --help",
                 "group list --help",
                 "group describe --help",
+                "user create --help",
+                "acl create --help",
+                "quota create --help",
                 "transaction list --help",
                 "transaction describe --help",
                 "transaction abort --help",

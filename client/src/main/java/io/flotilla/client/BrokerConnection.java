@@ -1,5 +1,9 @@
 package io.flotilla.client;
 
+import io.flotilla.wire.message.SaslHandshakeRequest;
+import io.flotilla.wire.message.SaslHandshakeResponse;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.Frames;
@@ -37,24 +41,41 @@ final class BrokerConnection implements AutoCloseable {
     private final DataInputStream in;
     private final OutputStream out;
     private final Map<ApiKey, Short> versions = new EnumMap<>(ApiKey.class);
+    private final ClientSecurity security;
+    private final long openedNanos = System.nanoTime();
     private int correlationId;
 
-    private BrokerConnection(HostPort address, Socket socket) throws IOException {
+    /** How long after opening the connection may start requests: less than its SASL session lasts (KIP-368). */
+    private long usableNanos = Long.MAX_VALUE;
+
+    /** Whether the broker has answered anything but ApiVersions, which needs no login. */
+    private boolean served;
+
+    private BrokerConnection(HostPort address, Socket socket, ClientSecurity security) throws IOException {
+        this.security = security;
         this.address = address;
         this.socket = socket;
         this.in = new DataInputStream(socket.getInputStream());
         this.out = socket.getOutputStream();
     }
 
-    /** Connects and learns which APIs the broker offers. */
-    static BrokerConnection open(HostPort address, int timeoutMs) {
+    /** Connects, learns which APIs the broker offers, and authenticates. */
+    static BrokerConnection open(HostPort address, ClientSecurity security, int timeoutMs) {
         Socket socket = new Socket();
         try {
             socket.connect(
                     new InetSocketAddress(address.host(), address.port()), Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
             socket.setTcpNoDelay(true);
-            BrokerConnection connection = new BrokerConnection(address, socket);
+            Socket secured =
+                    security.tls() == null ? socket : TlsSockets.handshake(socket, address, security.tls(), timeoutMs);
+            BrokerConnection connection = new BrokerConnection(address, secured, security);
             connection.negotiate(timeoutMs);
+            if (security.login() != null) {
+                long lifetimeMs = new SaslLogin(connection, address, security.login(), timeoutMs).run();
+                if (lifetimeMs > 0) {
+                    connection.usableNanos = TimeUnit.MILLISECONDS.toNanos(lifetimeMs) / 4 * 3;
+                }
+            }
             return connection;
         } catch (UnknownHostException e) {
             closeQuietly(socket);
@@ -93,8 +114,11 @@ final class BrokerConnection implements AutoCloseable {
         }
     }
 
-    /** False once the connection was lost or closed. */
+    /** False once the connection was lost or closed. Closes one whose session is about to end, so that the caller logs in again. */
     boolean isOpen() {
+        if (System.nanoTime() - openedNanos > usableNanos) {
+            close();
+        }
         return !socket.isClosed();
     }
 
@@ -136,11 +160,12 @@ final class BrokerConnection implements AutoCloseable {
             if (received != sent) {
                 throw new IOException("response " + received + " to request " + sent);
             }
+            served |= apiOf(request) != ApiKey.API_VERSIONS;
             return frame;
         } catch (SocketTimeoutException e) {
             throw lost("no answer in " + timeoutMs + " ms");
         } catch (IOException | MalformedMessageException e) {
-            throw lost(e.getMessage() == null ? "the connection was closed" : e.getMessage());
+            throw broken(e, apiOf(request));
         }
     }
 
@@ -156,7 +181,7 @@ final class BrokerConnection implements AutoCloseable {
             frame.readBytes(out, frame.readableBytes());
             return id;
         } catch (IOException e) {
-            throw lost(e.getMessage());
+            throw broken(e, apiOf(request));
         } finally {
             frame.release();
         }
@@ -164,6 +189,41 @@ final class BrokerConnection implements AutoCloseable {
 
     private static ApiMessage read(ApiKey api, ByteBuf body, short version) {
         return api.readResponse(body, version);
+    }
+
+    /** A secured listener just closes the connection of a client with the wrong protocol, so this looks for the cause. */
+    private ClientException broken(Exception cause, ApiKey api) {
+        close();
+        String why = cause.getMessage() == null ? "the connection was closed" : cause.getMessage();
+        if (served) {
+            return lost(why);
+        }
+        if (api == ApiKey.API_VERSIONS) {
+            String hint = security.tls() == null
+                    ? "; if this listener uses TLS, give --command-config a file with security.protocol=SSL or SASL_SSL"
+                    : "; if this listener requires a client certificate, set ssl.keystore.location";
+            return TlsSockets.refusal(address, cause).orElseGet(() -> lost(why + hint));
+        }
+        List<String> mechanisms = api == ApiKey.SASL_HANDSHAKE ? List.of() : requiredMechanisms();
+        if (mechanisms.isEmpty()) {
+            return lost(why);
+        }
+        return ClientException.authentication("%s requires a login by %s; give --command-config a file with"
+                        .formatted(address, String.join(" or ", mechanisms))
+                + " security.protocol=SASL_" + security.protocol() + ", sasl.mechanism and sasl.jaas.config");
+    }
+
+    /** Asks on a new connection which SASL mechanisms the listener has, if this client has no login. */
+    private List<String> requiredMechanisms() {
+        if (security.login() != null || !versions.containsKey(ApiKey.SASL_HANDSHAKE)) {
+            return List.of();
+        }
+        try (BrokerConnection probe = open(address, security, CONNECT_TIMEOUT_MS)) {
+            return probe.call(new SaslHandshakeRequest("PLAIN"), SaslHandshakeResponse.class, CONNECT_TIMEOUT_MS)
+                    .mechanisms();
+        } catch (ClientException e) {
+            return List.of();
+        }
     }
 
     private ClientException lost(String why) {

@@ -19,12 +19,34 @@ public final class ClientException extends RuntimeException {
         if (error == ErrorCode.NOT_CONTROLLER) {
             why += "; `flotilla partition explain __cluster_metadata-0` says more";
         }
+        if (isDenial(error)) {
+            why += "; the user lacks a right, which `flotilla acl create` grants and the broker's audit log names";
+        }
         return new ClientException(error, doing + ": " + why + " (" + error + ")");
     }
 
     /** The broker could not be talked to. */
     static ClientException network(String message) {
         return new ClientException(ErrorCode.NETWORK_EXCEPTION, message);
+    }
+
+    /** The broker refused the client's identity, or the client the broker's. Never retried. */
+    static ClientException authentication(String message) {
+        return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message);
+    }
+
+    private static boolean isDenial(ErrorCode error) {
+        return error.name().endsWith("_AUTHORIZATION_FAILED");
+    }
+
+    /** Whether the user lacks a right. */
+    boolean isDenial() {
+        return isDenial(error);
+    }
+
+    /** Whether TLS or SASL failed to establish an identity. */
+    public boolean isAuthenticationFailure() {
+        return error == ErrorCode.SASL_AUTHENTICATION_FAILED;
     }
 
     /** Trying again will not help. */

@@ -27,13 +27,15 @@ public final class KafkaClient implements AutoCloseable {
     private static final byte TRANSACTION_KEY = 1;
 
     private final List<HostPort> bootstrap;
+    private final ClientSecurity security;
     private final long timeoutMs;
     private final Predicate<ClientException> patience;
     private final Map<Integer, HostPort> addresses = new TreeMap<>();
     private final Map<Integer, BrokerConnection> connections = new TreeMap<>();
     private BrokerConnection any;
 
-    private KafkaClient(List<HostPort> bootstrap, long timeoutMs, Predicate<ClientException> patience) {
+    private KafkaClient(List<HostPort> bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
+        this.security = security;
         this.bootstrap = bootstrap;
         this.timeoutMs = timeoutMs;
         this.patience = patience;
@@ -44,26 +46,34 @@ public final class KafkaClient implements AutoCloseable {
         return connect(bootstrap, timeoutMs, failure -> false);
     }
 
+    /** Connects without TLS and SASL. */
+    public static KafkaClient connect(String bootstrap, long timeoutMs, Predicate<ClientException> patience) {
+        return connect(bootstrap, ClientSecurity.PLAINTEXT, timeoutMs, patience);
+    }
+
     /**
      * Connects to the first broker that answers.
      *
      * @param bootstrap comma-separated {@code host:port}, or {@code PLAINTEXT://host:port} as in a broker's properties
      * @param timeoutMs how long each operation may take, with everything that is tried again
      * @param patience is asked when no broker can be connected to, and when the time of an operation is over, whether to try on
-     * @throws ClientException when none answers
+     * @throws ClientException when none answers, or at once when authentication fails
      * @throws IllegalArgumentException when an address is malformed
      */
-    public static KafkaClient connect(String bootstrap, long timeoutMs, Predicate<ClientException> patience) {
+    public static KafkaClient connect(String bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
         List<HostPort> addresses = new ArrayList<>();
         for (String address : bootstrap.split(",", -1)) {
-            addresses.add(HostPort.parse(withoutListenerName(address.trim())));
+            addresses.add(HostPort.parse(withoutListenerName(address.trim(), security)));
         }
-        KafkaClient client = new KafkaClient(addresses, timeoutMs, patience);
+        KafkaClient client = new KafkaClient(addresses, security, timeoutMs, patience);
         while (true) {
             try {
                 client.anyConnection();
                 return client;
             } catch (ClientException e) {
+                if (e.isAuthenticationFailure()) {
+                    throw e;
+                }
                 ClientException failure = ClientException.fatal(
                         e.getMessage()
                                 + "\nis the cluster running? start one with `flotilla cluster start`, or name another with --bootstrap");
@@ -75,13 +85,23 @@ public final class KafkaClient implements AutoCloseable {
         }
     }
 
-    private static String withoutListenerName(String address) {
+    private static String withoutListenerName(String address, ClientSecurity security) {
         String[] parts = address.split("://", 2);
-        if (parts.length == 2 && parts[0].matches("(?i)SSL|SASL_SSL|SASL_PLAINTEXT|https?")) {
+        if (parts.length == 2 && parts[0].matches("(?i)https?")) {
             throw new IllegalArgumentException(
                     "'" + address + "': " + parts[0] + " is not supported; write host:port or PLAINTEXT://host:port");
         }
+        boolean secured = parts.length == 2 && parts[0].matches("(?i)SSL|SASL_SSL|SASL_PLAINTEXT");
+        if (secured && security.equals(ClientSecurity.PLAINTEXT)) {
+            throw new IllegalArgumentException(
+                    "'" + address + "': " + parts[0] + " needs --command-config with security.protocol");
+        }
         return parts[parts.length - 1];
+    }
+
+    /** Opens a connection that the caller owns. */
+    BrokerConnection open(HostPort address, int openTimeoutMs) {
+        return BrokerConnection.open(address, security, openTimeoutMs);
     }
 
     /** How long an operation may take, in milliseconds. */
@@ -242,9 +262,12 @@ public final class KafkaClient implements AutoCloseable {
         Set<String> failures = new LinkedHashSet<>();
         for (HostPort address : candidates) {
             try {
-                any = BrokerConnection.open(address, timeoutMs());
+                any = open(address, timeoutMs());
                 return any;
             } catch (ClientException e) {
+                if (e.isAuthenticationFailure()) {
+                    throw e;
+                }
                 failures.add(e.getMessage());
             }
         }
@@ -258,7 +281,7 @@ public final class KafkaClient implements AutoCloseable {
             if (address == null) {
                 throw ClientException.network("broker " + brokerId + " is not known");
             }
-            connection = BrokerConnection.open(address, timeoutMs());
+            connection = open(address, timeoutMs());
             connections.put(brokerId, connection);
         }
         return connection;

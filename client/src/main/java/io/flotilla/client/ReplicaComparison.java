@@ -21,11 +21,13 @@ public final class ReplicaComparison implements AutoCloseable {
     private static final int RANGE_BYTES = 4 << 20;
     private static final int TIMEOUT_MS = 60_000;
 
+    private final KafkaClient client;
     private final SortedMap<Integer, HostPort> brokers;
     private final Map<Integer, BrokerConnection> connections = new HashMap<>();
 
     /** @param brokers addresses by node id */
-    public ReplicaComparison(SortedMap<Integer, HostPort> brokers) {
+    public ReplicaComparison(KafkaClient client, SortedMap<Integer, HostPort> brokers) {
+        this.client = client;
         this.brokers = brokers;
     }
 
@@ -223,12 +225,12 @@ public final class ReplicaComparison implements AutoCloseable {
                 .build();
         try {
             BrokerConnection connection = connections.get(broker);
-            if (connection == null) {
+            if (connection == null || !connection.isOpen()) {
                 HostPort address = brokers.get(broker);
                 if (address == null) {
                     throw ClientException.network("broker " + broker + " is not known");
                 }
-                connection = BrokerConnection.open(address, TIMEOUT_MS);
+                connection = client.open(address, TIMEOUT_MS);
                 connections.put(broker, connection);
             }
             return connection.call(request, RangeChecksumResponse.class, TIMEOUT_MS);

@@ -79,7 +79,7 @@ public final class ReplicaReports {
         if (address == null) {
             throw ClientException.network("broker " + broker + " is not known");
         }
-        try (BrokerConnection connection = BrokerConnection.open(address, client.timeoutMs())) {
+        try (BrokerConnection connection = client.open(address, client.timeoutMs())) {
             ForceReplicaResponse response = connection.call(request, ForceReplicaResponse.class, client.timeoutMs());
             ClientException.check(
                     response.errorCode(),
@@ -89,13 +89,17 @@ public final class ReplicaReports {
         }
     }
 
-    private static Report ask(HostPort address, DescribeReplicasRequest request) {
-        try (BrokerConnection connection = BrokerConnection.open(address, ANSWER_TIMEOUT_MS)) {
+    private Report ask(HostPort address, DescribeReplicasRequest request) {
+        try (BrokerConnection connection = client.open(address, ANSWER_TIMEOUT_MS)) {
             DescribeReplicasResponse response =
                     connection.call(request, DescribeReplicasResponse.class, ANSWER_TIMEOUT_MS);
             ClientException.check(response.errorCode(), "asking " + address, null);
             return new Report.Answered(response);
         } catch (ClientException e) {
+            if (e.isDenial()) {
+                // The broker is there: reporting it as unreachable would suggest a recovery.
+                throw e;
+            }
             return new Report.Unreachable(e.getMessage());
         }
     }

@@ -14,10 +14,11 @@ import org.jspecify.annotations.NullMarked;
  * The value of {@code sasl.jaas.config}, read as data: the name of a login module only selects a mechanism, and no class is loaded.
  *
  * @param mechanismPrefix what the names of the module's mechanisms start with
- * @param users the passwords from the options {@code user_NAME}, by name. The other options are a Kafka broker's own login
+ * @param users the passwords from the options {@code user_NAME}, by name
+ * @param options the other options, such as a client's {@code username} and {@code password}
  */
 @NullMarked
-public record JaasEntry(String mechanismPrefix, Map<String, Secret> users) {
+public record JaasEntry(String mechanismPrefix, Map<String, Secret> users, Map<String, Secret> options) {
     private static final String USER = "user_";
     private static final List<String> FLAGS = List.of("required", "requisite", "sufficient", "optional");
     private static final Map<String, String> MODULES = Map.of(
@@ -54,6 +55,7 @@ public record JaasEntry(String mechanismPrefix, Map<String, Secret> users) {
         String flagProblem = "the login module must be followed by a flag, such as required";
         require(FLAGS.contains(word(in, flagProblem).toLowerCase(Locale.ROOT)), flagProblem);
         Map<String, Secret> users = new HashMap<>();
+        Map<String, Secret> options = new HashMap<>();
         for (int option = 1; in.nextToken() != ';'; option++) {
             require(in.ttype != StreamTokenizer.TT_EOF, "must end in a semicolon");
             String problem = "option " + option + " must be name=\"value\"";
@@ -63,10 +65,12 @@ public record JaasEntry(String mechanismPrefix, Map<String, Secret> users) {
             String value = word(in, problem);
             if (name.startsWith(USER)) {
                 users.put(name.substring(USER.length()), new Secret(value));
+            } else {
+                options.put(name, new Secret(value));
             }
         }
         require(in.nextToken() == StreamTokenizer.TT_EOF, "must name only one login module");
-        return new JaasEntry(prefix, Map.copyOf(users));
+        return new JaasEntry(prefix, Map.copyOf(users), Map.copyOf(options));
     }
 
     /** Quotes, escapes and comments work as in a JAAS file. */

@@ -1,5 +1,6 @@
 package io.flotilla.cli.local;
 
+import io.flotilla.broker.config.SecurityProtocol;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ConfigException;
@@ -63,6 +64,22 @@ public final class LocalBroker {
 
     public Path log() {
         return dir.resolve("flotilla.log");
+    }
+
+    /** Whether {@link #address} accepts clients without TLS and SASL. */
+    public boolean isPlaintext() {
+        return config().listeners().interBroker().protocol() == SecurityProtocol.PLAINTEXT;
+    }
+
+    /** @throws ConfigException if the broker would refuse its file with these properties */
+    boolean isChangedBy(Map<String, String> settings) throws IOException {
+        BrokerConfig changed = BrokerConfig.load(properties(), settings);
+        return config == null || !changed.explicit().equals(config.explicit());
+    }
+
+    /** Puts properties into the broker's file, and keeps its other lines. */
+    void write(Map<String, String> settings) throws IOException {
+        PropertyFiles.writePrivate(properties(), PropertyFiles.with(Files.readString(properties()), settings));
     }
 
     HostPort metricsAddress() {

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The brokers under one directory, {@code DIR/broker-1} and so on. Once made, what they are is said by their files. */
@@ -26,7 +25,10 @@ public final class LocalCluster {
     /** More on one machine only cost memory: five already survive two failures. */
     public static final int MAX_BROKERS = 7;
 
-    private static final String HOST = "127.0.0.1";
+    static final String HOST = "127.0.0.1";
+
+    private static final List<String> PER_BROKER = List.of(
+            "node.id", "broker.id", "listeners", "advertised.listeners", "metrics.listener", "log.dir", "log.dirs");
 
     private static final long POLL_MS = 50;
     private static final int LOG_LINES = 5;
@@ -67,41 +69,63 @@ public final class LocalCluster {
 
     /** Writes the directories of a new cluster on loopback, with ports counting up from {@code basePort}. */
     public static LocalCluster create(Path dir, int count, int basePort) throws IOException {
-        Path absolute = dir.toAbsolutePath().normalize();
-        String voters = IntStream.rangeClosed(1, count)
-                .mapToObj(id -> id + "@" + HOST + ":" + (basePort + id - 1))
-                .collect(Collectors.joining(","));
-        for (int id = 1; id <= count; id++) {
-            Path brokerDir = brokerDir(absolute, id);
-            Files.createDirectories(brokerDir);
-            Files.writeString(
-                    brokerDir.resolve("server.properties"),
-                    serverProperties(id, count, basePort + id - 1, voters, brokerDir.resolve("data")));
+        return new ClusterPlan(dir, count, basePort, false, Map.of()).create();
+    }
+
+    /** @throws ConfigException for a property in which brokers must differ */
+    static void requireShared(Map<String, String> settings, int count) {
+        List<String> problems = PER_BROKER.stream()
+                .filter(name -> count > 1 && settings.containsKey(name))
+                .map(name -> "--set " + name + ": each broker needs its own value; edit the server.properties files")
+                .toList();
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
         }
-        return open(absolute);
     }
 
-    private static String serverProperties(int id, int count, int port, String voters, Path data) {
-        int replicas = Math.min(3, count);
-        return """
-                # Broker %d of a local cluster. Made by `flotilla cluster start`, which keeps what you change here.
-                node.id=%d
-                listeners=PLAINTEXT://127.0.0.1:%d
-                metrics.listener=127.0.0.1:%d
-                controller.quorum.voters=%s
-                log.dirs=%s
-                default.replication.factor=%d
-                offsets.topic.replication.factor=%d
-                group.initial.rebalance.delay.ms=0
-                """.formatted(id, id, port, port + METRICS_OFFSET, voters, escaped(data), replicas, replicas);
+    /**
+     * Writes properties to all brokers' files, or to none, and returns the changed cluster.
+     *
+     * @throws ConfigException if a broker would refuse them
+     * @throws LocalClusterException if they would change a broker that runs
+     */
+    public LocalCluster with(Map<String, String> settings) throws IOException {
+        if (settings.isEmpty()) {
+            return this;
+        }
+        requireShared(settings, brokers.size());
+        List<LocalBroker> changed = new ArrayList<>();
+        for (LocalBroker broker : brokers) {
+            if (broker.isChangedBy(settings)) {
+                if (broker.process().isPresent()) {
+                    throw new LocalClusterException("--set would change broker " + broker.id()
+                            + ", which is running; stop the cluster first: flotilla cluster stop");
+                }
+                changed.add(broker);
+            }
+        }
+        for (LocalBroker broker : changed) {
+            broker.write(settings);
+        }
+        return open(dir);
     }
 
-    /** Escapes backslashes, and the characters that a broker would take for a typing mistake. */
-    private static String escaped(Path path) {
-        return path.toString().replaceAll("[\\\\#;!$%\"]", "\\\\$0").replace("\u00a0", "\\u00a0");
+    /** Whether the cluster was created with {@code --secure}. */
+    public boolean isSecure() {
+        return Files.exists(brokerDir(dir, 1).resolve(LocalSecurity.KEY_FILE));
     }
 
-    private static Path brokerDir(Path dir, int id) {
+    /** The client properties of a secure cluster's super user. */
+    public Path adminFile() {
+        return dir.resolve(LocalSecurity.ADMIN_FILE);
+    }
+
+    /** The certificate of a secure cluster's authority. */
+    public Path caFile() {
+        return dir.resolve(LocalSecurity.CA_FILE);
+    }
+
+    static Path brokerDir(Path dir, int id) {
         return dir.resolve("broker-" + id);
     }
 
@@ -200,8 +224,13 @@ public final class LocalCluster {
         await(timeoutMs, () -> processes.values().stream().noneMatch(ProcessHandle::isAlive));
     }
 
-    /** Deletes the brokers' directories, nothing else. The brokers must not run. */
+    /** Deletes the brokers' directories and a secure cluster's two files, nothing else. The brokers must not run. */
     public static void delete(Path dir) throws IOException {
+        LocalCluster cluster = open(dir);
+        if (cluster.isSecure()) {
+            Files.deleteIfExists(cluster.adminFile());
+            Files.deleteIfExists(cluster.caFile());
+        }
         for (int id = 1; id <= MAX_BROKERS; id++) {
             Path brokerDir = brokerDir(dir.toAbsolutePath().normalize(), id);
             if (!Files.exists(brokerDir)) {

@@ -62,6 +62,20 @@ class LocalClusterTest {
     }
 
     @Test
+    void settingsReplaceTheirEntriesAndKeepTheRest() throws Exception {
+        LocalCluster.create(dir, 2, 19_000);
+        Path file = dir.resolve("broker-2/server.properties");
+        Files.writeString(file, "# mine\nbroker.rack = a\\\n  b\nnum.partitions=7", StandardOpenOption.APPEND);
+
+        LocalCluster.open(dir).with(Map.of("broker.rack", "r#1")).requireValid();
+
+        assertThat(BrokerConfig.load(file, Map.of()).explicit())
+                .containsEntry("broker.rack", "r#1")
+                .containsEntry("num.partitions", "7");
+        assertThat(Files.readString(file)).contains("# mine").containsOnlyOnce("broker.rack");
+    }
+
+    @Test
     void brokersStartAreFoundAndStop() throws Exception {
         LocalCluster cluster = LocalCluster.create(dir, 2, basePort);
         List<Integer> ready = new ArrayList<>();

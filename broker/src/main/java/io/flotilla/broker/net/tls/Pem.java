@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Reads certificates and private keys from PEM text. Line breaks do not matter, because a properties file drops them. Every failure is an
  * {@link IOException} whose message continues "the file ..." and never quotes the text.
  */
-final class Pem {
+public final class Pem {
     private static final Pattern BLOCK = Pattern.compile("(?s)-----BEGIN ([A-Z ]+)-----(.*?)-----END \\1-----");
     private static final String CONVERT = "convert it with: openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out NEW";
     private static final int SEQUENCE = 0x30;
@@ -47,7 +47,7 @@ final class Pem {
     private Pem() {}
 
     /** Returns the certificates in their order; at least one. */
-    static List<X509Certificate> certificates(String text) throws IOException {
+    public static List<X509Certificate> certificates(String text) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks(text, "CERTIFICATE")) {
             try {
@@ -64,7 +64,7 @@ final class Pem {
     }
 
     /** Returns the one private key, which must be of the same kind as the certificate's public key. */
-    static PrivateKey privateKey(String text, char @Nullable [] password, PublicKey certified) throws IOException {
+    public static PrivateKey privateKey(String text, char @Nullable [] password, PublicKey certified) throws IOException {
         List<Block> keys = blocks(text, "PRIVATE KEY");
         if (keys.size() != 1) {
             throw new IOException(

@@ -66,7 +66,7 @@ public enum ResourceType {
     }
 
     /** The operations that apply to such a resource. */
-    List<Operation> operations() {
+    public List<Operation> operations() {
         return switch (this) {
             case TOPIC -> List.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
             case GROUP -> List.of(READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
