@@ -30,8 +30,9 @@ final class AclCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = "List the ACLs that match the options. A resource's name also matches the prefixes and wildcards"
-                    + " that cover it.")
+            description =
+                    "List the ACLs that match the options. A resource's name also matches the prefixes and wildcards"
+                            + " that cover it.")
     void list(@Mixin BootstrapOption cluster, @Mixin AclOptions options) {
         List<Filter> filters = options.listingFilters();
         try (KafkaClient client = cluster.connect()) {

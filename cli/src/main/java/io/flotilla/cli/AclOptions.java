@@ -41,7 +41,10 @@ final class AclOptions {
     @Option(names = "--group", paramLabel = "NAME", description = "A group; '*' is all. Repeatable.")
     private List<String> groups = new ArrayList<>();
 
-    @Option(names = "--transactional-id", paramLabel = "ID", description = "A transactional id; '*' is all. Repeatable.")
+    @Option(
+            names = "--transactional-id",
+            paramLabel = "ID",
+            description = "A transactional id; '*' is all. Repeatable.")
     private List<String> transactionalIds = new ArrayList<>();
 
     @Option(names = "--cluster", description = "The cluster itself.")
@@ -50,7 +53,9 @@ final class AclOptions {
     @Option(names = "--prefixed", description = "The names are prefixes.")
     private boolean prefixed;
 
-    @Option(names = "--producer", description = "WRITE, DESCRIBE and CREATE on topics; the first two on transactional ids.")
+    @Option(
+            names = "--producer",
+            description = "WRITE, DESCRIBE and CREATE on topics; the first two on transactional ids.")
     private boolean producer;
 
     @Option(names = "--consumer", description = "READ and DESCRIBE on topics; READ on groups.")

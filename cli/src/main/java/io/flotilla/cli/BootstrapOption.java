@@ -1,10 +1,10 @@
 package io.flotilla.cli;
 
+import io.flotilla.client.ClientException;
 import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.KafkaClient;
 import java.nio.file.Path;
 import java.util.Map;
-import io.flotilla.client.ClientException;
-import io.flotilla.client.KafkaClient;
 import java.util.function.Predicate;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

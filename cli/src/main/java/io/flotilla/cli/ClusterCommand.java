@@ -2,12 +2,10 @@ package io.flotilla.cli;
 
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.cli.local.ClusterPlan;
-import io.flotilla.client.ClientException;
-import io.flotilla.client.ClientSecurity;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.ClientSecurity;
 import io.flotilla.client.KafkaClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,7 +13,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -213,7 +213,8 @@ final class ClusterCommand implements Runnable {
         for (String assignment : assignments == null ? List.<String>of() : assignments) {
             String[] parts = assignment.split("=", 2);
             if (parts.length < 2 || parts[0].isBlank()) {
-                throw new ParameterException(spec.commandLine().getSubcommands().get("start"), "--set takes NAME=VALUE");
+                throw new ParameterException(
+                        spec.commandLine().getSubcommands().get("start"), "--set takes NAME=VALUE");
             }
             settings.put(parts[0].strip(), parts[1].strip());
         }

@@ -57,7 +57,8 @@ final class CommandConfig {
     /** Loads the keys and credentials that the protocol needs. */
     ClientSecurity security() {
         String protocol = protocol();
-        return new ClientSecurity(protocol.endsWith("SSL") ? tls() : null, protocol.startsWith("SASL") ? login() : null);
+        return new ClientSecurity(
+                protocol.endsWith("SSL") ? tls() : null, protocol.startsWith("SASL") ? login() : null);
     }
 
     /** Returns the properties for another user of the same listener, without this file's own key and password. */
@@ -76,7 +77,8 @@ final class CommandConfig {
     }
 
     boolean usesScram() {
-        return protocol().startsWith("SASL") && ScramMechanism.ofName(mechanism()).isPresent();
+        return protocol().startsWith("SASL")
+                && ScramMechanism.ofName(mechanism()).isPresent();
     }
 
     private String protocol() {

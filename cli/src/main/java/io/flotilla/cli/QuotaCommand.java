@@ -141,7 +141,8 @@ final class QuotaCommand implements Runnable {
             if (found.isEmpty()) {
                 throw new CommandException(text(parts) + " has no such quota; `flotilla quota list` shows all quotas");
             }
-            quotas.alter(parts, found.stream().map(name -> new Op(name, 0, true)).toList());
+            quotas.alter(
+                    parts, found.stream().map(name -> new Op(name, 0, true)).toList());
             spec.commandLine().getOut().println("Deleted " + String.join(", ", found) + " for " + text(parts));
         }
     }

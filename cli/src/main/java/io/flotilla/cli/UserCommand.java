@@ -49,8 +49,13 @@ final class UserCommand implements Runnable {
     void list(@Mixin BootstrapOption cluster) {
         try (KafkaClient client = cluster.connect()) {
             Table table = new Table("USER", "MECHANISMS");
-            new Users(client).list().forEach((name, mechanisms) -> table.row(
-                    name, mechanisms.stream().map(ScramMechanism::mechanismName).collect(Collectors.joining(","))));
+            new Users(client)
+                    .list()
+                    .forEach((name, mechanisms) -> table.row(
+                            name,
+                            mechanisms.stream()
+                                    .map(ScramMechanism::mechanismName)
+                                    .collect(Collectors.joining(","))));
             table.print(spec.commandLine().getOut());
         }
     }

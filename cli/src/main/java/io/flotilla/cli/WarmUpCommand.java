@@ -84,7 +84,8 @@ final class WarmUpCommand implements Callable<Integer> {
                         "consume " + TOPIC + " --group " + TOPIC + " --from-beginning --max-messages " + RECORDS,
                         "topic describe " + TOPIC,
                         "group list")
-                .map(command -> command + " --bootstrap-server " + address)
+                // The empty value overrides FLOTILLA_COMMAND_CONFIG, which is for another cluster.
+                .map(command -> command + " --command-config= --bootstrap-server " + address)
                 .toList();
     }
 

@@ -43,8 +43,10 @@ class ClusterCommandTest extends CommandFixture {
         String before = Files.readString(file);
         String place = "--dir=" + dir;
 
-        assertThat(flotilla("cluster", "start", place, "--set", "num.partitions=0")).isEqualTo(2);
-        assertThat(flotilla("cluster", "start", place, "--set", "num.partitons=1", "--clean")).isEqualTo(2);
+        assertThat(flotilla("cluster", "start", place, "--set", "num.partitions=0"))
+                .isEqualTo(2);
+        assertThat(flotilla("cluster", "start", place, "--set", "num.partitons=1", "--clean"))
+                .isEqualTo(2);
         assertThat(flotilla("cluster", "start", place, "--set", "node.id=1")).isEqualTo(2);
         assertThat(flotilla("cluster", "start", place, "--secure")).isEqualTo(1);
 

@@ -85,7 +85,7 @@ class SecurityCommandsTest extends CommandFixture {
         fails("offers only SCRAM-SHA-512", "topic list", "sasl.mechanism=PLAIN");
         fails("check that this listener uses TLS", "topic list -b " + saslPlaintext);
         fails("client certificate", "topic list -b " + ssl, "security.protocol=SSL");
-        prints("TOPIC", "topic list -b " + saslPlaintext, "security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN");
+        prints("admin", "user list -b " + saslPlaintext, "security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN");
         Path audit = dir.resolve("data/audit.jsonl");
         Await.until("the audit log has the login", () -> contains(audit, "mallory"));
         assertThat(Files.readString(audit)).as("one attempt").containsOnlyOnce("mallory");
@@ -108,7 +108,7 @@ class SecurityCommandsTest extends CommandFixture {
         fails("CLUSTER_AUTHORIZATION_FAILED", "user list", login("bob", "first"));
         Files.writeString(dir.resolve("password"), "second");
         prints("Changed the password", create + " --replace");
-        prints("TOPIC", "topic list", login("bob", "second"));
+        prints("GROUP", "group list", login("bob", "second"));
         fails("the password is wrong", "topic list", login("bob", "first"));
         prints("Deleted user bob", "user delete bob");
         fails("there is no user bob", "user delete bob");
@@ -173,7 +173,9 @@ class SecurityCommandsTest extends CommandFixture {
     }
 
     private Path otherAuthority() throws IOException {
-        return Files.writeString(dir.resolve("other.pem"), CertificateAuthority.create("CN=Other").pem());
+        return Files.writeString(
+                dir.resolve("other.pem"),
+                CertificateAuthority.create("CN=Other").pem());
     }
 
     private static String login(String user, String password) {

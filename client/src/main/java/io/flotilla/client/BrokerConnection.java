@@ -1,9 +1,5 @@
 package io.flotilla.client;
 
-import io.flotilla.wire.message.SaslHandshakeRequest;
-import io.flotilla.wire.message.SaslHandshakeResponse;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.Frames;
@@ -13,6 +9,8 @@ import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.ResponseHeader;
+import io.flotilla.wire.message.SaslHandshakeRequest;
+import io.flotilla.wire.message.SaslHandshakeResponse;
 import io.flotilla.wire.message.UnwritableMessageException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -25,7 +23,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One connection to one broker, one request at a time, each in the highest version that both sides know. For one thread.

@@ -34,7 +34,8 @@ public final class KafkaClient implements AutoCloseable {
     private final Map<Integer, BrokerConnection> connections = new TreeMap<>();
     private BrokerConnection any;
 
-    private KafkaClient(List<HostPort> bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
+    private KafkaClient(
+            List<HostPort> bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
         this.security = security;
         this.bootstrap = bootstrap;
         this.timeoutMs = timeoutMs;
@@ -60,7 +61,8 @@ public final class KafkaClient implements AutoCloseable {
      * @throws ClientException when none answers, or at once when authentication fails
      * @throws IllegalArgumentException when an address is malformed
      */
-    public static KafkaClient connect(String bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
+    public static KafkaClient connect(
+            String bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
         List<HostPort> addresses = new ArrayList<>();
         for (String address : bootstrap.split(",", -1)) {
             addresses.add(HostPort.parse(withoutListenerName(address.trim(), security)));

@@ -54,7 +54,8 @@ final class SaslLogin {
             return;
         }
         throw refused(
-                response.errorCode() == ErrorCode.ILLEGAL_SASL_STATE.code() || response.mechanisms().isEmpty()
+                response.errorCode() == ErrorCode.ILLEGAL_SASL_STATE.code()
+                                || response.mechanisms().isEmpty()
                         ? "this listener does not use SASL; check the port and security.protocol"
                         : "this listener offers only " + String.join(", ", response.mechanisms())
                                 + "; set sasl.mechanism");

@@ -1,9 +1,9 @@
 package io.flotilla.cli.local;
 
-import io.flotilla.broker.config.SecurityProtocol;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.SecurityProtocol;
 import io.flotilla.wire.frame.HostPort;
 import java.io.File;
 import java.io.IOException;

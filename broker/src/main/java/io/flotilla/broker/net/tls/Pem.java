@@ -64,7 +64,8 @@ public final class Pem {
     }
 
     /** Returns the one private key, which must be of the same kind as the certificate's public key. */
-    public static PrivateKey privateKey(String text, char @Nullable [] password, PublicKey certified) throws IOException {
+    public static PrivateKey privateKey(String text, char @Nullable [] password, PublicKey certified)
+            throws IOException {
         List<Block> keys = blocks(text, "PRIVATE KEY");
         if (keys.size() != 1) {
             throw new IOException(
