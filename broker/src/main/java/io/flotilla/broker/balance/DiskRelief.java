@@ -5,6 +5,7 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.raft.core.RaftCore;
@@ -72,12 +73,21 @@ public final class DiskRelief {
                 }
             }
         });
+        List<Replica> leaders = new ArrayList<>(needy.keySet());
+        Replica metadataLog = replicas.get(PartitionId.METADATA);
+        // Metadata writes need no free space, but they too wait behind a disk that hangs.
+        if (metadataLog != null && metadataLog.leaderId() == nodeId && metadataLog.directory().isHanging()) {
+            leaders.add(metadataLog);
+            metadata.image().brokers().keySet().stream()
+                    .filter(broker -> broker != nodeId)
+                    .forEach(broker -> questions.computeIfAbsent(broker, id -> new ArrayList<>()));
+        }
         Map<Integer, Set<String>> roomy = new TreeMap<>();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         questions.forEach((broker, topics) ->
                 answers.add(room.ask(broker, topics).thenAcceptAsync(names -> roomy.put(broker, names), loop)));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenRunAsync(() -> needy.keySet().forEach(replica -> relieve(replica, roomy)), loop);
+                .thenRunAsync(() -> leaders.forEach(replica -> relieve(replica, roomy)), loop);
     }
 
     /** Also those that have been elected and can commit nothing: for that they may need the disk that hangs. */

@@ -1,5 +1,6 @@
 package io.flotilla.broker.balance;
 
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ApiKey;
@@ -17,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
 public final class RoomQuery {
     private static final long TIMEOUT_MS = 2_000;
     private static final short VERSION = 4;
+
+    /** DescribeLogDirs does not say where the metadata log is, so that has room only if every working directory does. */
+    private static final String METADATA = TopicNames.CLUSTER_METADATA + "-0";
 
     private final Peers peers;
     private final long enough;
@@ -52,6 +56,10 @@ public final class RoomQuery {
                         .filter(partition -> !partition.isFutureKey())
                         .forEach(partition -> names.add(topic.name() + "-" + partition.partitionIndex())));
             }
+        }
+        if (response.results().stream().anyMatch(dir -> dir.errorCode() == 0)
+                && response.results().stream().allMatch(dir -> dir.errorCode() != 0 || dir.usableBytes() > enough)) {
+            names.add(METADATA);
         }
         return names;
     }
