@@ -35,7 +35,8 @@ final class CompactionCheck implements Check {
         facts.newest().forEach((key, newest) -> {
             Stored found = last.get(key);
             boolean isThere = newest.offset() >= replica.logStart() && newest.offset() < replica.end();
-            boolean right = found == null ? newest.tombstone() : found.offset() == newest.offset();
+            boolean right =
+                    found == null ? newest.tombstone() || facts.mayBeDeleted(key) : found.offset() == newest.offset();
             if (isThere && !right && facts.outcome(newest.key()) == Outcome.COMMITTED) {
                 report.add(
                         Kind.RESURRECTED,

@@ -68,6 +68,9 @@ final class Facts {
     /** Up to where records were allowed to be deleted. */
     private final RunningMax deletable = new RunningMax();
 
+    /** The compaction keys of tombstones that were kept at an offset that no event shows, by key; exact once {@link #newest} has run. */
+    private final Map<String, String> unplacedTombstones = new HashMap<>();
+
     private FinalLog log;
     private Map<String, Newest> newest;
 
@@ -102,6 +105,10 @@ final class Facts {
             acknowledgedEnd.add(acknowledged.offset() + 1, entry);
         } else if (event instanceof SendKept kept) {
             answered(kept.key(), entry);
+            Keyed record = keyed.get(kept.key());
+            if (record != null && record.tombstone()) {
+                unplacedTombstones.put(kept.key(), record.compactionKey());
+            }
         } else if (event instanceof SendFailed failed) {
             answered(failed.key(), entry);
         } else if (event instanceof SendIndeterminate unknown) {
@@ -180,6 +187,7 @@ final class Facts {
 
     private void note(long offset, String key) {
         Keyed record = keyed.get(key);
+        unplacedTombstones.remove(key);
         if (record != null && outcome(key) != Outcome.ABORTED) {
             newest.merge(
                     record.compactionKey(),
@@ -194,7 +202,14 @@ final class Facts {
         return record != null
                 && (record.tombstone()
                         || outcome(key) != Outcome.COMMITTED
-                        || newest().get(record.compactionKey()).offset() > offset);
+                        || newest().get(record.compactionKey()).offset() > offset
+                        || mayBeDeleted(record.compactionKey()));
+    }
+
+    /** Whether a tombstone at an unknown offset, which compaction has removed since, may be the newest record of a key. */
+    boolean mayBeDeleted(String compactionKey) {
+        newest();
+        return unplacedTombstones.containsValue(compactionKey);
     }
 
     /** Before the event with this number the log began at this offset at the latest. */

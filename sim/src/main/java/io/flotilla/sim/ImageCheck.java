@@ -22,9 +22,10 @@ final class ImageCheck {
     /** Takes the image that a broker has now. */
     @SuppressWarnings("ReferenceEquality") // Only skips an image that was checked.
     void check(int broker, MetadataImage image) {
-        if (lastByBroker.put(broker, image) == image) {
+        if (lastByBroker.get(broker) == image) {
             return;
         }
+        lastByBroker.put(broker, image);
         MetadataImage first = firstByOffset.computeIfAbsent(image.offset(), offset -> image);
         // By reflection, so that a new field is compared too.
         for (Field field : MetadataImage.class.getDeclaredFields()) {

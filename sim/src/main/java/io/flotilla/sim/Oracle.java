@@ -10,6 +10,7 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.record.RecordBatch;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ final class Oracle {
     private final Map<PartitionId, Truth> truths = new HashMap<>();
     private final Map<String, Truth> newest = new HashMap<>();
     private final Map<Replica, Seen> seen = new HashMap<>();
+    private final Map<SimBroker, List<Seen>> lastSeen = new HashMap<>();
     private final Map<Integer, SimBroker> machines = new HashMap<>();
     private final Set<Long> producerIds = new HashSet<>();
     private final ImageCheck images;
@@ -93,6 +95,7 @@ final class Oracle {
 
     /** What a replica has shown in its present life. */
     private static final class Seen {
+        final Replica replica;
         final Truth truth;
         long committed;
         long highWatermark;
@@ -107,7 +110,8 @@ final class Oracle {
         long sampled;
         long sampledAt;
 
-        Seen(Truth truth) {
+        Seen(Replica replica, Truth truth) {
+            this.replica = replica;
             this.truth = truth;
         }
     }
@@ -121,22 +125,38 @@ final class Oracle {
     void look(SimBroker machine) {
         Broker broker = machine.broker();
         if (broker != null) {
-            machines.put(machine.id(), machine);
             images.check(machine.id(), broker.image());
+            // This runs after every event, and a broker mostly has the replicas that it had, in the same order.
+            List<Seen> last = lastSeen.computeIfAbsent(machine, this::register);
+            int position = 0;
             for (Replica replica : broker.replicas().all()) {
-                look(machine, replica);
+                if (position == last.size()) {
+                    last.add(seen(replica));
+                } else if (last.get(position).replica != replica) {
+                    last.set(position, seen(replica));
+                }
+                look(machine, replica, last.get(position++));
             }
         }
     }
 
-    private void look(SimBroker machine, Replica replica) {
+    private List<Seen> register(SimBroker machine) {
+        machines.put(machine.id(), machine);
+        return new ArrayList<>();
+    }
+
+    private Seen seen(Replica replica) {
         Seen before = seen.get(replica);
         if (before == null) {
             Truth truth = truths.computeIfAbsent(replica.id(), id -> new Truth());
             newest.put(replica.name(), truth);
-            before = new Seen(truth);
+            before = new Seen(replica, truth);
             seen.put(replica, before);
         }
+        return before;
+    }
+
+    private void look(SimBroker machine, Replica replica, Seen before) {
         if (replica.isFailed() && machine.hasGoodDisk() && !endsInBadSector(machine, replica)) {
             world.fail(where(machine, replica) + " has stopped: " + replica.failure(), null);
         }

@@ -114,8 +114,7 @@ final class TransactionalBatches {
             retry(batch, "no leader is known");
             return;
         }
-        boolean isNext = unacknowledged.stream()
-                .noneMatch(other -> other.write().partition().equals(partition) && other.sequence() < batch.sequence());
+        boolean isNext = isNext(batch);
         int leader = directory.leader(partition);
         client.call(leader, request(batch), writer.version(), ProduceResponse.class, TIMEOUT_MS, response -> {
             if (response == null) {
@@ -162,7 +161,24 @@ final class TransactionalBatches {
 
     private void retry(Batch batch, String reason) {
         trouble = batch.write().partition() + ": " + reason;
-        client.after(BACKOFF_MS, () -> attempt(batch));
+        resendLater(batch);
+    }
+
+    /** Like Kafka's producer, it resends a batch only once the earlier ones for its partition are acknowledged. */
+    private void resendLater(Batch batch) {
+        client.after(BACKOFF_MS, () -> {
+            if (isNext(batch)) {
+                attempt(batch);
+            } else if (unacknowledged.contains(batch)) {
+                resendLater(batch);
+            }
+        });
+    }
+
+    private boolean isNext(Batch batch) {
+        Partition partition = batch.write().partition();
+        return unacknowledged.stream()
+                .noneMatch(other -> other.write().partition().equals(partition) && other.sequence() < batch.sequence());
     }
 
     private ProduceRequest request(Batch batch) {

@@ -76,7 +76,9 @@ public final class DiskRelief {
         List<Replica> leaders = new ArrayList<>(needy.keySet());
         Replica metadataLog = replicas.get(PartitionId.METADATA);
         // Metadata writes need no free space, but they too wait behind a disk that hangs.
-        if (metadataLog != null && metadataLog.leaderId() == nodeId && metadataLog.directory().isHanging()) {
+        if (metadataLog != null
+                && metadataLog.leaderId() == nodeId
+                && metadataLog.directory().isHanging()) {
             leaders.add(metadataLog);
             metadata.image().brokers().keySet().stream()
                     .filter(broker -> broker != nodeId)
