@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.broker.Broker;
+import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.cli.tls.CertificateAuthority.Identity;
 import io.flotilla.wire.frame.ApiKey;
@@ -39,13 +40,15 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers that know each other by certificate on INTERNAL, and serve clients on EXTERNAL. Both listeners demand a certificate. */
+/** Three brokers that know each other by certificate on INTERNAL, and serve clients on EXTERNAL. Only the client certificate maps to a super user. */
 final class TlsClusterTest {
     private static final int[] PORTS = FreePorts.find(6);
     private static final List<Broker> BROKERS = new ArrayList<>();
@@ -71,6 +74,9 @@ final class TlsClusterTest {
             all.put("listener.name.external.ssl.keystore.key", BROKER.keyPem());
             all.put("ssl.truststore.location", CA_FILE.toString());
             all.put("ssl.client.auth", "required");
+            all.put("ssl.principal.mapping.rules", "RULE:^CN=(.*),OU=Apps$/$1/L,DEFAULT");
+            all.put("authorizer.class.name", AuthorizerProperties.STANDARD);
+            all.put("super.users", "User:alice");
             all.put("inter.broker.subjects", TestCertificates.BROKER_SUBJECT);
             BROKERS.add(Broker.start(BrokerConfig.of(all)));
         }
@@ -100,6 +106,15 @@ final class TlsClusterTest {
         try (Admin admin = new Clients(EXTERNAL, TestCertificates.anonymous()).admin()) {
             assertThatThrownBy(() -> Clients.get(admin.listTopics().names()))
                     .isInstanceOf(SslAuthenticationException.class);
+        }
+    }
+
+    @Test
+    void aClientIsTheUserThatItsCertificateMapsTo() {
+        try (Admin admin = new Clients(EXTERNAL, TestCertificates.as(BROKER)).admin()) {
+            assertThatThrownBy(() ->
+                            Clients.get(admin.describeAcls(AclBindingFilter.ANY).values()))
+                    .isInstanceOf(ClusterAuthorizationException.class);
         }
     }
 
