@@ -296,6 +296,16 @@
         </plugins>
       </build>
     </profile>
+    <!-- Fuzzes one parser instead of running tests; see docs/testing.md. -->
+    <profile>
+      <id>fuzz</id>
+      <modules>
+        <module>fuzz</module>
+      </modules>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
     <!-- A test that -Dtest names runs whatever its tag. -->
     <profile>
       <id>named-tests</id>

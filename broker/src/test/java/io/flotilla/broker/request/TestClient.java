@@ -7,7 +7,6 @@ import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.quota.TestQuotas;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.wire.frame.ApiKey;
@@ -72,17 +71,12 @@ public final class TestClient {
 
     /** What a broker answers fetches with. */
     public static FetchHandler fetches(TestCluster cluster, int broker, boolean rackAware) {
-        return fetches(cluster, broker, rackAware, TestQuotas.NONE);
-    }
-
-    /** Like the shorter form, under quotas. */
-    public static FetchHandler fetches(TestCluster cluster, int broker, boolean rackAware, Quotas quotas) {
         return new FetchHandler(
                 partitions(cluster, broker),
                 new FetchSessions(10, cluster.loop, new SplittableRandom(1)),
                 new NearestReplica(broker, rackAware),
                 MAX_FETCH_BYTES,
-                quotas,
+                TestQuotas.NONE,
                 cluster.loop);
     }
 

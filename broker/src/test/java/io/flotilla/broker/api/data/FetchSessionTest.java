@@ -3,6 +3,10 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.quota.QuotaKey;
+import io.flotilla.broker.quota.QuotaEntity;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.quota.TestQuotas;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
@@ -48,12 +52,16 @@ class FetchSessionTest {
     }
 
     private FetchHandler handler(FetchSessions ofProcess) {
+        return handler(ofProcess, TestQuotas.NONE);
+    }
+
+    private FetchHandler handler(FetchSessions ofProcess, Quotas quotas) {
         return new FetchHandler(
                 TestClient.partitions(cluster, leader),
                 ofProcess,
                 new NearestReplica(leader, true),
                 MAX_BYTES,
-                TestQuotas.NONE,
+                quotas,
                 cluster.loop);
     }
 
@@ -121,6 +129,26 @@ class FetchSessionTest {
         assertThat(partitions(fetch(request(session, 3, two(1, 0)))))
                 .as("offset moved on")
                 .isEmpty();
+    }
+
+    @Test
+    void aFetchIsCutToItsQuotaAndAClientInDebtGetsNothingButKeepsItsSession() {
+        TestQuotas test = new TestQuotas(cluster.loop);
+        test.set(new QuotaEntity(QuotaEntity.DEFAULT, null, null), QuotaKey.FETCH, 10);
+        handler = handler(sessions, test.quotas);
+        int session = newSession();
+        produce("a");
+        produce("b");
+
+        test.quotas.of(Principal.ANONYMOUS, null).record(QuotaKey.FETCH, 20);
+        FetchResponse throttled = fetch(request(session, 1).minBytes(1).maxWaitMs(500));
+        assertThat(throttled.responses().stream().flatMap(topic -> topic.partitions().stream()))
+                .noneMatch(partition -> partition.records().isReadable());
+
+        cluster.loop.advance(1000);
+        FetchResponse cut = fetch(request(session, 2));
+        assertThat(Batches.records(cut.responses().get(0).partitions().get(0).records()))
+                .containsExactly("0:a");
     }
 
     @Test

@@ -1,0 +1,56 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.flotilla</groupId>
+    <artifactId>flotilla</artifactId>
+    <version>0.1.0</version>
+  </parent>
+  <artifactId>fuzz</artifactId>
+  <name>Flotilla: fuzz</name>
+  <description>Jazzer targets for Flotilla's own parsers. Only the profile "fuzz" includes it.</description>
+
+  <properties>
+    <fuzz.target>requests</fuzz.target>
+    <fuzz.seconds>600</fuzz.seconds>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.24.0</version><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <configuration>
+          <executable>${java.home}/bin/java</executable>
+          <classpathScope>test</classpathScope>
+          <workingDirectory>${project.build.directory}</workingDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <id>seed</id>
+            <phase>test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <commandlineArgs>-cp %classpath io.flotilla.fuzz.Fuzz seed ${fuzz.target}</commandlineArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>run</id>
+            <phase>test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <!-- A small heap turns an allocation that the input's size does not justify into a finding. -->
+              <commandlineArgs>-Xmx256m -cp %classpath io.flotilla.fuzz.Fuzz run ${fuzz.target} ${fuzz.seconds}</commandlineArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

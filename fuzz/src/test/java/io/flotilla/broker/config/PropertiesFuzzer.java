@@ -1,0 +1,63 @@
+package io.flotilla.broker.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** A properties file yields a configuration or a {@link ConfigException}; a topic setting is parsed or refused. */
+public final class PropertiesFuzzer {
+    private static final String FILE = "server.properties";
+    private static final String MINIMAL = "node.id=1\nlog.dirs=/data\nlisteners=PLAINTEXT://127.0.0.1:9092\n";
+
+    private PropertiesFuzzer() {}
+
+    /** Returns a file for each property, and one with several listeners. */
+    public static List<byte[]> seeds() {
+        List<String> files = new ArrayList<>();
+        BrokerProperties.all().values().forEach(property -> files.add(MINIMAL + line(property)));
+        TopicProperties.all().values().forEach(topic -> files.add(line(topic.property())));
+        files.add("""
+                node.id=1
+                log.dirs=/a,\\
+                  /b
+                controller.quorum.voters=1@127.0.0.1:9093,2@[::1]:9094
+                listeners=IN://127.0.0.1:9093,OUT://127.0.0.1:9092
+                advertised.listeners=IN://127.0.0.1:9093,OUT://localhost:9092
+                listener.security.protocol.map=IN:PLAINTEXT,OUT:SASL_PLAINTEXT
+                inter.broker.listener.name=IN
+                inter.broker.secret=0123456789abcdef
+                listener.name.out.sasl.enabled.mechanisms=PLAIN
+                listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b";
+                ssl.principal.mapping.rules=RULE:^CN=(.*?),.*$/$1/L,DEFAULT
+                super.users=User:a;User:b
+                """);
+        return files.stream().map(file -> file.getBytes(UTF_8)).toList();
+    }
+
+    private static String line(Property<?> property) {
+        return property.name() + "=" + Objects.requireNonNullElse(property.defaultText(), "a") + "\n";
+    }
+
+    public static void fuzzerTestOneInput(byte[] input) {
+        try {
+            List<PropertyFile.Entry> entries = PropertyFile.parse(TextLines.decode(input, FILE), FILE);
+            entries.forEach(PropertiesFuzzer::parseAsTopicSetting);
+            new ConfigReader(FILE).file(entries).finish();
+        } catch (ConfigException expected) {
+            // The one way to refuse a file.
+        }
+    }
+
+    private static void parseAsTopicSetting(PropertyFile.Entry entry) {
+        TopicProperty<?> topic = TopicProperties.find(entry.name());
+        try {
+            if (topic != null) {
+                topic.property().parse(entry.value());
+            }
+        } catch (IllegalArgumentException expected) {
+            // The one way to refuse a value.
+        }
+    }
+}

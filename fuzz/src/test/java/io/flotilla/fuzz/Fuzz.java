@@ -1,0 +1,56 @@
+package io.flotilla.fuzz;
+
+import com.code_intelligence.jazzer.Jazzer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** Runs Jazzer on one parser. A target has Jazzer's {@code fuzzerTestOneInput(byte[])}, and {@code seeds()} for a first corpus. */
+public final class Fuzz {
+    /** By name, because Jazzer instruments only the classes that load after it has started. */
+    private static final Map<String, String> TARGETS = Map.of(
+            "requests", "io.flotilla.fuzz.RequestFuzzer",
+            "batches", "io.flotilla.fuzz.BatchFuzzer",
+            "peers", "io.flotilla.broker.replica.PeerFrameFuzzer",
+            "properties", "io.flotilla.broker.config.PropertiesFuzzer");
+
+    private Fuzz() {}
+
+    /** Takes {@code seed TARGET} or {@code run TARGET SECONDS}. Seeding needs a process of its own, for it loads the parser's classes. */
+    public static void main(String[] args) throws IOException, ReflectiveOperationException, InterruptedException {
+        String target = TARGETS.get(args[1]);
+        if (target == null) {
+            throw new IllegalArgumentException("Set -Dfuzz.target to one of " + new TreeSet<>(TARGETS.keySet()));
+        }
+        Path corpus = Files.createDirectories(Path.of("corpus", args[1]));
+        if (args[0].equals("seed")) {
+            List<?> seeds = (List<?>) Class.forName(target).getMethod("seeds").invoke(null);
+            for (int i = 0; i < seeds.size(); i++) {
+                Files.write(corpus.resolve("seed-" + i), (byte[]) seeds.get(i));
+            }
+            return;
+        }
+        // Resolves no name through DNS, whatever a fuzzed configuration says.
+        System.setProperty("jdk.net.hosts.file", Files.writeString(Path.of("hosts"), "127.0.0.1 localhost\n").toString());
+        Jazzer.main(new String[] {
+            "--target_class=" + target,
+            "--instrumentation_includes=io.flotilla.**",
+            // Operators write regular expressions into ssl.principal.mapping.rules on purpose.
+            "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.RegexInjection",
+            "-max_total_time=" + args[2],
+            "-max_len=4096",
+            "-print_final_stats=1",
+            corpus.toString()
+        });
+    }
+
+    /** Fails the run unless a property holds. */
+    public static void check(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new AssertionError(otherwise);
+        }
+    }
+}
