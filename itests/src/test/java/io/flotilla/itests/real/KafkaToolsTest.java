@@ -169,6 +169,20 @@ final class KafkaToolsTest {
 
     @Test
     @Tag("full")
+    void quotas(Clients clients) {
+        Command client = tool(CONFIGS)
+                .and("--bootstrap-server", clients.bootstrap(), "--entity-type", "clients", "--entity-name", "tool-app");
+        client.and("--alter", "--add-config", "producer_byte_rate=1024,request_percentage=12.5")
+                .run()
+                .orFail();
+        client.and("--alter", "--delete-config", "producer_byte_rate").run().orFail();
+        assertThat(client.and("--describe").run().orFail().output())
+                .contains("client-id 'tool-app' are request_percentage=12.5")
+                .doesNotContain("producer_byte_rate");
+    }
+
+    @Test
+    @Tag("full")
     void offsetsLogDirsAndDeletionOfRecords(ProcessCluster cluster, Clients clients) throws Exception {
         clients.createTopic("tool-offsets", 2);
         clients.produce(new TopicPartition("tool-offsets", 1), Clients.numbered("value", 10));

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import io.flotilla.testing.Await;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -102,7 +101,7 @@ final class QuotaTest {
             assertThat(described(admin, contains(List.of(ofEntity(IP, "2001:DB8:0::1")))))
                     .hasSize(1);
             assertThatThrownBy(() -> described(admin, contains(List.of(ofUser, ofEntityType(IP)))))
-                    .hasCauseInstanceOf(InvalidRequestException.class);
+                    .isInstanceOf(InvalidRequestException.class);
 
             set(admin, itsDefault, PRODUCE, null);
             assertThat(described(admin, contains(List.of(ofUser)))).containsOnly(user, itsApp);
