@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.quota.ClientQuota;
@@ -89,7 +90,8 @@ final class Throttle {
         if (client == null || !client.isFor(context.principal(), context.clientId())) {
             client = quotas.of(context.principal(), context.clientId());
         }
-        chargesTime = true;
+        // Every login starts with this request, and must not pause for what other anonymous connections did.
+        chargesTime = !(request instanceof ApiVersionsRequest && context.principal().equals(Principal.ANONYMOUS));
         if (request instanceof ProduceRequest produce) {
             chargesTime = produce.acks() != 0;
             mute(client.record(QuotaKey.PRODUCE, frameBytes));
