@@ -14,6 +14,7 @@ public final class Fuzz {
     private static final Map<String, String> TARGETS = Map.of(
             "requests", "io.flotilla.fuzz.RequestFuzzer",
             "batches", "io.flotilla.fuzz.BatchFuzzer",
+            "sasl", "io.flotilla.broker.security.authn.SaslFuzzer",
             "peers", "io.flotilla.broker.replica.PeerFrameFuzzer",
             "properties", "io.flotilla.broker.config.PropertiesFuzzer");
 
@@ -34,7 +35,9 @@ public final class Fuzz {
             return;
         }
         // Resolves no name through DNS, whatever a fuzzed configuration says.
-        System.setProperty("jdk.net.hosts.file", Files.writeString(Path.of("hosts"), "127.0.0.1 localhost\n").toString());
+        System.setProperty(
+                "jdk.net.hosts.file",
+                Files.writeString(Path.of("hosts"), "127.0.0.1 localhost\n").toString());
         Jazzer.main(new String[] {
             "--target_class=" + target,
             "--instrumentation_includes=io.flotilla.**",

@@ -48,7 +48,8 @@ public final class RequestFuzzer {
 
     private static void checkRoundTrip(ApiKey api, ApiMessage request, short version) {
         try {
-            ByteBuf written = Unpooled.wrappedBuffer(new byte[request.size(version)]).clear();
+            ByteBuf written =
+                    Unpooled.wrappedBuffer(new byte[request.size(version)]).clear();
             request.write(written, version);
             Fuzz.check(!written.isWritable(), "size() is larger than what write() writes");
             Fuzz.check(api.readRequest(written, version).equals(request), "the request changed in a round trip");

@@ -1,6 +1,5 @@
 package io.flotilla.broker.request;
 
-import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.quota.ClientQuota;
@@ -8,6 +7,7 @@ import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import java.util.concurrent.TimeUnit;
@@ -91,7 +91,8 @@ final class Throttle {
             client = quotas.of(context.principal(), context.clientId());
         }
         // Every login starts with this request, and must not pause for what other anonymous connections did.
-        chargesTime = !(request instanceof ApiVersionsRequest && context.principal().equals(Principal.ANONYMOUS));
+        chargesTime =
+                !(request instanceof ApiVersionsRequest && context.principal().equals(Principal.ANONYMOUS));
         if (request instanceof ProduceRequest produce) {
             chargesTime = produce.acks() != 0;
             mute(client.record(QuotaKey.PRODUCE, frameBytes));

@@ -13,8 +13,35 @@ class PropertyNoiseTest {
     private static final String FILE = "server.properties";
     private static final String MINIMAL = "node.id=1\nlog.dirs=/data\nlisteners=PLAINTEXT://127.0.0.1:9092\n";
     private static final List<String> PIECES = List.of(
-            "", "0", "-1", "1", "2147483648", "9223372036854775807", "1e999", "NaN", "true", ",", ":", "://", "@", "=",
-            ";", "\"", "[", "]", "/", "\\", "\\u00", "\\u0000", "\n", " ", "é", "PLAINTEXT", "127.0.0.1", "RULE:", "(");
+            "",
+            "0",
+            "-1",
+            "1",
+            "2147483648",
+            "9223372036854775807",
+            "1e999",
+            "NaN",
+            "true",
+            ",",
+            ":",
+            "://",
+            "@",
+            "=",
+            ";",
+            "\"",
+            "[",
+            "]",
+            "/",
+            "\\",
+            "\\u00",
+            "\\u0000",
+            "\n",
+            " ",
+            "é",
+            "PLAINTEXT",
+            "127.0.0.1",
+            "RULE:",
+            "(");
 
     @Test
     void noisyValuesAreReadOrRefused() {

@@ -3,6 +3,7 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.fuzz.Fuzz;
 import io.flotilla.raft.host.GroupHost;
+import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.message.MalformedMessageException;
 import io.flotilla.raft.message.RaftMessage;
@@ -21,6 +22,14 @@ public final class PeerFrameFuzzer {
     private static final int GROUP_BYTES = 20;
     private static final int SENDER = 2;
     private static final int MESSAGE_FORMAT = 3;
+    /** A host without groups sends nothing. */
+    private static final Outbox OUTBOX = new Outbox(
+            (node, frame) -> {
+                throw new AssertionError("a frame was sent");
+            },
+            Runnable::run,
+            UnpooledByteBufAllocator.DEFAULT,
+            node -> {});
 
     private PeerFrameFuzzer() {}
 
@@ -56,7 +65,7 @@ public final class PeerFrameFuzzer {
                 case PeerFrame.MESSAGES ->
                     GroupHost.forEachMessage(frame, (group, message, payload) -> checkRoundTrip(message));
                 case PeerFrame.GROUPS ->
-                    new GroupHost(1, null, Runnable::run, UnpooledByteBufAllocator.DEFAULT, () -> 0)
+                    new GroupHost(1, OUTBOX, Runnable::run, UnpooledByteBufAllocator.DEFAULT, () -> 0)
                             .receiveGroups(SENDER, frame, group -> true);
                 case LeaderAnnouncer.FRAME, LeaderAnnouncer.REPORTS ->
                     new LeaderAnnouncer(1, new Leaders(), null, null).receive(SENDER, frame);

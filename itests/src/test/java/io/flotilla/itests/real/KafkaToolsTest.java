@@ -171,7 +171,13 @@ final class KafkaToolsTest {
     @Tag("full")
     void quotas(Clients clients) {
         Command client = tool(CONFIGS)
-                .and("--bootstrap-server", clients.bootstrap(), "--entity-type", "clients", "--entity-name", "tool-app");
+                .and(
+                        "--bootstrap-server",
+                        clients.bootstrap(),
+                        "--entity-type",
+                        "clients",
+                        "--entity-name",
+                        "tool-app");
         client.and("--alter", "--add-config", "producer_byte_rate=1024,request_percentage=12.5")
                 .run()
                 .orFail();

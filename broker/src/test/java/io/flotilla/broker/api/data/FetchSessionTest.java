@@ -3,14 +3,14 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.security.Principal;
-import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.QuotaEntity;
+import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.quota.TestQuotas;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
