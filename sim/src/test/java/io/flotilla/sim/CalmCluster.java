@@ -49,7 +49,9 @@ final class CalmCluster {
     void watch() {
         Oracle oracle = new Oracle(world);
         for (SimBroker broker : brokers) {
-            broker.process().observe(() -> oracle.look(broker));
+            Runnable check = () -> oracle.look(broker);
+            broker.process().observe(check);
+            broker.observe(check); // Its later processes.
             oracle.look(broker);
         }
         new MetadataOracle(world, network, brokers, oracle).check();

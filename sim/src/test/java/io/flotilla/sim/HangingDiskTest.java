@@ -22,7 +22,10 @@ class HangingDiskTest {
         cluster.broker(hanging).process().hangDisk();
 
         // A disk counts as hanging only while a write waits for it.
-        cluster.ask(InitProducerIdRequest.builder().transactionalId(null).build(), InitProducerIdResponse.class, InitProducerIdResponse::errorCode);
+        cluster.ask(
+                InitProducerIdRequest.builder().transactionalId(null).build(),
+                InitProducerIdResponse.class,
+                InitProducerIdResponse::errorCode);
         cluster.run(15_000);
 
         assertThat(cluster.leaderOf(METADATA)).isNotIn(0, hanging);

@@ -141,10 +141,11 @@ class ReportedStateTest {
     /** Leaves broker 3 with an empty disk, eight seconds into a copy that takes twenty. */
     private void wipeBrokerThree() {
         create(1, 2, 3);
-        for (int i = 0; i < 100; i++) {
-            assertThat(produce(1, 10_000)).isEqualTo(ErrorCode.NONE);
+        // Far more than the leader may send unthrottled before it has made the wiped voter a learner.
+        for (int i = 0; i < 200; i++) {
+            assertThat(produce(1, 100_000)).isEqualTo(ErrorCode.NONE);
         }
-        throttleCopying(50_000);
+        throttleCopying(1_000_000);
         cluster.broker(3).kill();
         cluster.broker(3).disk().replace();
         cluster.broker(3).start();
