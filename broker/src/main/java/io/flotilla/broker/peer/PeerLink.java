@@ -234,8 +234,9 @@ final class PeerLink implements ConnectionHandler {
         return wasUp;
     }
 
+    /** Keeps to one connection: the other broker closes the older of two, so they would replace each other for ever. */
     private void dial() {
-        if (!stopped) {
+        if (!stopped && !dialing && connection == null) {
             timer = null;
             dialing = true;
             TlsContext tls = security.tls().to(nodeId);
