@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -65,6 +66,11 @@ final class ExactlyOnceTest {
 
                 flink.kill();
                 copier.kill();
+                // The copier asks for its offsets before initTransactions, so it would wait for the open transaction to
+                // time out.
+                try (Admin admin = clients.admin()) {
+                    Clients.get(admin.fenceProducers(List.of(COPIER)).all());
+                }
                 flink.start(flinkCommand.and(latestCheckpoint().toString()));
                 copier.start(copier(clients, 2000));
                 workloads.awaitProgress("after Flink and the copier were restarted");
