@@ -110,6 +110,9 @@ final class Oracle {
         long sampled;
         long sampledAt;
 
+        /** The configuration at the previous event. */
+        Configuration configuration;
+
         Seen(Replica replica, Truth truth) {
             this.replica = replica;
             this.truth = truth;
@@ -192,6 +195,8 @@ final class Oracle {
             before.sampledAt = world.now();
         }
         RaftCore core = leader.group().core();
+        Configuration earlier = before.configuration == null ? core.configuration() : before.configuration;
+        before.configuration = core.configuration();
         if (core.inSyncReplicas() == before.inSync) {
             return;
         }
@@ -205,7 +210,9 @@ final class Oracle {
                     : other.broker().replicas().get(leader.id());
             // Otherwise the answer that the leader went by may be one of an earlier process.
             boolean follows = follower != null && follower.isServing() && follower.leaderId() == machine.id();
-            if (!core.configuration().isVoter(node)
+            // One event can add an outgoing voter and then end the joint configuration.
+            boolean votes = earlier.isVoter(node) || core.configuration().isVoter(node);
+            if (!votes
                     || follows && follower.group().core().status().durableIndex() < needed) {
                 world.fail(
                         where(machine, leader) + " takes broker " + node
