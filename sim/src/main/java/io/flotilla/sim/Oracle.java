@@ -212,8 +212,7 @@ final class Oracle {
             boolean follows = follower != null && follower.isServing() && follower.leaderId() == machine.id();
             // One event can add an outgoing voter and then end the joint configuration.
             boolean votes = earlier.isVoter(node) || core.configuration().isVoter(node);
-            if (!votes
-                    || follows && follower.group().core().status().durableIndex() < needed) {
+            if (!votes || follows && follower.group().core().status().durableIndex() < needed) {
                 world.fail(
                         where(machine, leader) + " takes broker " + node
                                 + " for in sync, which lacks its vote or index " + needed,

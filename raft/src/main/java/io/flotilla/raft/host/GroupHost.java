@@ -370,7 +370,8 @@ public final class GroupHost {
             peers.forEach(node -> isElsewhere(node, group.id(), true));
             int leader = group.core().leaderId();
             if (leader != RaftCore.NO_NODE && leader != nodeId) {
-                // Its entries can overtake its answer that the group is open, and a re-created replica knows no members.
+                // Its entries can overtake its answer that the group is open, and a re-created replica knows no
+                // members.
                 isElsewhere(leader, group.id(), true);
             }
             announce(group, CLOSED, peers.union(group.core().configuration().members()));
