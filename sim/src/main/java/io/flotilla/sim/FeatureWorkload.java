@@ -61,7 +61,7 @@ final class FeatureWorkload implements Workload {
 
     private void raise() {
         UpdateFeaturesRequest request = UpdateFeaturesRequest.builder()
-                .featureUpdates(Stream.of(Feature.FORMAT, Feature.TRANSACTIONS)
+                .featureUpdates(Stream.of(Feature.values())
                         .map(feature -> UpdateFeaturesRequest.Update.builder()
                                 .feature(feature.title())
                                 .maxVersionLevel((short) feature.highest())

@@ -13,7 +13,7 @@ public enum Feature {
      * The format of metadata records, peer messages, Raft entries and files. A release that adds any of these raises the highest
      * level by one, and uses them only from that level on.
      */
-    FORMAT("flotilla.version", 1, 2),
+    FORMAT("flotilla.version", 1, 3),
 
     /** The Kafka release whose protocol the cluster speaks; 30 is 4.3-IV0. Consoles show it as the cluster's version. */
     KAFKA_METADATA("metadata.version", 30, 30),
@@ -22,7 +22,16 @@ public enum Feature {
      * The newest transaction protocol that clients may use; from 2 on, every transaction has its own epoch (KIP-890). Transactions
      * as a whole wait for {@link #FORMAT} 2, and so does this feature.
      */
-    TRANSACTIONS("transaction.version", 0, 2);
+    TRANSACTIONS("transaction.version", 0, 2),
+
+    /** At 1, consumers may use the consumer group protocol (KIP-848). */
+    CONSUMER_GROUPS("group.version", 0, 1),
+
+    /** At 1, consumers may form share groups (KIP-932). */
+    SHARE_GROUPS("share.version", 0, 1),
+
+    /** At 1, Streams applications may use the streams group protocol (KIP-1071). */
+    STREAMS_GROUPS("streams.version", 0, 1);
 
     private final String title;
     private final int lowest;
