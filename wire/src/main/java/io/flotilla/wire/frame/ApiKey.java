@@ -21,6 +21,7 @@ import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
+import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
@@ -61,10 +62,12 @@ import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
+import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
+import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
@@ -148,7 +151,10 @@ public enum ApiKey {
     FORCE_REPLICA(ForceReplicaRequest.API),
     READ_COMMITTED(ReadCommittedRequest.API),
     RANGE_CHECKSUM(RangeChecksumRequest.API),
-    TRANSACTION_OUTCOMES(TransactionOutcomesRequest.API);
+    TRANSACTION_OUTCOMES(TransactionOutcomesRequest.API),
+    SET_BROKER_STATE(SetBrokerStateRequest.API),
+    DESCRIBE_BALANCE(DescribeBalanceRequest.API),
+    REBALANCE(RebalanceRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;
