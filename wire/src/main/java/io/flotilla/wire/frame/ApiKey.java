@@ -68,6 +68,8 @@ import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SetBrokerStateRequest;
+import io.flotilla.wire.message.ShareAcknowledgeRequest;
+import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
@@ -137,6 +139,8 @@ public enum ApiKey {
     CONSUMER_GROUP_HEARTBEAT(ConsumerGroupHeartbeatRequest.API),
     LIST_CONFIG_RESOURCES(ListConfigResourcesRequest.API),
     DESCRIBE_TOPIC_PARTITIONS(DescribeTopicPartitionsRequest.API),
+    SHARE_FETCH(ShareFetchRequest.API),
+    SHARE_ACKNOWLEDGE(ShareAcknowledgeRequest.API),
     ADD_RAFT_VOTER(AddRaftVoterRequest.API),
     REMOVE_RAFT_VOTER(RemoveRaftVoterRequest.API),
     PEER_HELLO(PeerHelloRequest.API),
