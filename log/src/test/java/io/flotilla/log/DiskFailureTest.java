@@ -189,6 +189,20 @@ class DiskFailureTest {
     }
 
     @Test
+    void aTruncationIntoAnUnreadableSectorFailsThatLogAlone() throws IOException {
+        fixture.open();
+        append();
+        append();
+        fixture.tasks.runAll();
+        fixture.disk.spoil(SegmentFiles.log(fixture.path(), 0), 0);
+        fixture.log.truncateFrom(2);
+        fixture.tasks.runAll();
+        assertThat(fixture.failure.kind()).isEqualTo(LogFailure.Kind.UNREADABLE);
+        assertThat(fixture.directory.failure()).isNull();
+        fixture.kill();
+    }
+
+    @Test
     void aFencedLogCanStillBeRead() throws IOException {
         fixture.open();
         append();

@@ -77,18 +77,8 @@ final class AppendGroup {
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
-            requireEnd(handle);
+            UnreadableEndException.check(handle, first().position());
             throw e;
-        }
-    }
-
-    private void requireEnd(FileHandle handle) throws IOException {
-        try {
-            handle.read(ByteBuffer.allocate(1), Math.max(0, first().position() - 1));
-        } catch (ShortageException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new UnreadableEndException(e);
         }
     }
 

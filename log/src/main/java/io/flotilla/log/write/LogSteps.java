@@ -63,6 +63,7 @@ public final class LogSteps {
                 files.dropSegment(baseOffset);
             }
             FileHandle handle = writer.open(active);
+            UnreadableEndException.check(handle, size);
             handle.truncate(size);
             // Before anything is written there again, or a crash could mix old batches with new.
             handle.sync();

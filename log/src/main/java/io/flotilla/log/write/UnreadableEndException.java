@@ -1,5 +1,8 @@
 package io.flotilla.log.write;
 
+import java.nio.ByteBuffer;
+import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.fs.FileHandle;
 import java.io.IOException;
 
 /**
@@ -9,7 +12,18 @@ import java.io.IOException;
 final class UnreadableEndException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    UnreadableEndException(IOException cause) {
+    private UnreadableEndException(IOException cause) {
         super("the end of its last segment cannot be read: " + cause.getMessage(), cause);
+    }
+
+    /** Throws this exception if the byte before {@code end} cannot be read, which explains a failed write or truncation there. */
+    static void check(FileHandle handle, long end) throws IOException {
+        try {
+            handle.read(ByteBuffer.allocate(1), Math.max(0, end - 1));
+        } catch (ShortageException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UnreadableEndException(e);
+        }
     }
 }
