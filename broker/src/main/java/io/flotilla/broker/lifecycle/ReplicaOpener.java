@@ -295,9 +295,8 @@ public final class ReplicaOpener {
         List<ConfigurationAt> configurations = log.configurations().stream()
                 .map(at -> new ConfigurationAt(at.index(), ConfigurationCodec.read(Unpooled.wrappedBuffer(at.bytes()))))
                 .toList();
-        // A log without entries that knows nobody was begun by a replica that may have had another one before.
-        boolean isBegunAnew = log.lastIndex() == 0
-                && configurations.get(configurations.size() - 1).configuration().equals(Configuration.NONE);
+        // A log that names no members replaces an earlier one, or has lost its first snapshot. Readmission names them.
+        boolean lacksMembers = configurations.get(configurations.size() - 1).configuration().equals(Configuration.NONE);
         long base = log.firstIndex() - 1;
         return new DurableState(
                 new io.flotilla.raft.core.HardState(state.term(), state.votedFor()),
@@ -310,7 +309,7 @@ public final class ReplicaOpener {
                 log.lastIndex(),
                 log.committedIndex(),
                 configurations,
-                lostEntries || isBegunAnew,
+                lostEntries || lacksMembers,
                 log.isIncomplete());
     }
 }

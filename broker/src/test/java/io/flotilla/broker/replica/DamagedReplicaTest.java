@@ -1,5 +1,11 @@
 package io.flotilla.broker.replica;
 
+import java.nio.ByteBuffer;
+import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.log.segment.LogState;
+import io.flotilla.raft.message.ConfigurationCodec;
+import io.flotilla.raft.quorum.Configuration;
+import io.netty.buffer.ByteBufUtil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.SmallFiles;
@@ -50,6 +56,27 @@ class DamagedReplicaTest extends RecoveryFixture {
         assertThat(meanwhile).isNull();
         cluster.await(() -> cluster.replica(follower) != null);
         assertThat(cluster.replica(follower).group().core().isForgetful()).isFalse();
+    }
+
+    /** Recovery leaves such a log if the only snapshot is corrupt and the broker has lost a directory since the topic was created. */
+    @Test
+    void aLogWithEntriesButWithoutMembersIsReadmitted() throws IOException {
+        int follower = cluster.awaitLeader() % 3 + 1;
+        cluster.produce(cluster.awaitLeader(), Batches.of("a"));
+        cluster.awaitEqualReplicas();
+        cluster.stop(follower);
+        MemoryFileSystem files = cluster.broker(follower).files;
+        for (String name : files.list(LOG)) {
+            if (name.endsWith(".snapshot")) {
+                files.delete(LOG.resolve(name));
+            }
+        }
+        ByteBuf none = Unpooled.buffer();
+        ConfigurationCodec.write(none, Configuration.NONE);
+        SmallFiles.replace(files, SegmentFiles.snapshot(LOG, 0), ByteBuffer.wrap(LogState.emptySnapshot(ByteBufUtil.getBytes(none)).encode()));
+        cluster.start(follower);
+        cluster.await(() -> cluster.replica(follower) != null && cluster.replica(follower).group().core().configuration().isVoter(follower));
+        assertAllHave(List.of("0:a"));
     }
 
     /** Without it the other one could not be elected, so it waits for somebody to mend it. */
