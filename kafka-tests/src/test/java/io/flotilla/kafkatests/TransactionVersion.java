@@ -17,13 +17,15 @@ final class TransactionVersion {
         return config.features().containsKey(Feature.TRANSACTION_VERSION);
     }
 
-    /** Raises a ready cluster to that level, and to the format version that transactions need. */
+    /** Raises a ready cluster to that level, and every other feature to its highest. */
     static void raise(ClusterInstance cluster) {
         short level = cluster.config().features().get(Feature.TRANSACTION_VERSION);
         Map<String, FeatureUpdate> updates = new HashMap<>();
-        updates.put("flotilla.version", new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE));
-        if (level > 0) {
-            updates.put("transaction.version", new FeatureUpdate(level, FeatureUpdate.UpgradeType.UPGRADE));
+        for (io.flotilla.broker.metadata.Feature feature : io.flotilla.broker.metadata.Feature.values()) {
+            int wanted = feature.title().equals(Feature.TRANSACTION_VERSION.featureName()) ? level : feature.highest();
+            if (wanted > feature.lowest()) {
+                updates.put(feature.title(), new FeatureUpdate((short) wanted, FeatureUpdate.UpgradeType.UPGRADE));
+            }
         }
         try (Admin admin = cluster.admin()) {
             admin.updateFeatures(updates)

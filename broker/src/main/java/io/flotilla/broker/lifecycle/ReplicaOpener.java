@@ -296,7 +296,8 @@ public final class ReplicaOpener {
                 .map(at -> new ConfigurationAt(at.index(), ConfigurationCodec.read(Unpooled.wrappedBuffer(at.bytes()))))
                 .toList();
         // A log that names no members replaces an earlier one, or has lost its first snapshot. Readmission names them.
-        boolean lacksMembers = configurations.get(configurations.size() - 1).configuration().equals(Configuration.NONE);
+        boolean lacksMembers =
+                configurations.get(configurations.size() - 1).configuration().equals(Configuration.NONE);
         long base = log.firstIndex() - 1;
         return new DurableState(
                 new io.flotilla.raft.core.HardState(state.term(), state.votedFor()),

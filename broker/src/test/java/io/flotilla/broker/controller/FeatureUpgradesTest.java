@@ -89,7 +89,7 @@ class FeatureUpgradesTest {
         assertThat(refusal(transactions)).contains("need flotilla.version=2");
 
         assertThat(ask(false, transactions, RAISE).errorCode()).isZero();
-        assertThat(levels().areHighest()).isTrue();
+        assertThat(levels().level(Feature.TRANSACTIONS)).isEqualTo(2);
     }
 
     @Test

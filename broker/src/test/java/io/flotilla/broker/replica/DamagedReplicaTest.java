@@ -1,22 +1,22 @@
 package io.flotilla.broker.replica;
 
-import java.nio.ByteBuffer;
-import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.segment.LogState;
-import io.flotilla.raft.message.ConfigurationCodec;
-import io.flotilla.raft.quorum.Configuration;
-import io.netty.buffer.ByteBufUtil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.segment.LogState;
+import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.raft.message.ConfigurationCodec;
+import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import io.flotilla.wire.record.EmptyBatch;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -73,9 +73,14 @@ class DamagedReplicaTest extends RecoveryFixture {
         }
         ByteBuf none = Unpooled.buffer();
         ConfigurationCodec.write(none, Configuration.NONE);
-        SmallFiles.replace(files, SegmentFiles.snapshot(LOG, 0), ByteBuffer.wrap(LogState.emptySnapshot(ByteBufUtil.getBytes(none)).encode()));
+        SmallFiles.replace(
+                files,
+                SegmentFiles.snapshot(LOG, 0),
+                ByteBuffer.wrap(
+                        LogState.emptySnapshot(ByteBufUtil.getBytes(none)).encode()));
         cluster.start(follower);
-        cluster.await(() -> cluster.replica(follower) != null && cluster.replica(follower).group().core().configuration().isVoter(follower));
+        cluster.await(() -> cluster.replica(follower) != null
+                && cluster.replica(follower).group().core().configuration().isVoter(follower));
         assertAllHave(List.of("0:a"));
     }
 

@@ -1,9 +1,9 @@
 package io.flotilla.log.write;
 
-import java.nio.ByteBuffer;
-import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.ShortageException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * Nothing can be appended to a segment, because the disk does not give the sector any more in which it ends: of a sector that is written
