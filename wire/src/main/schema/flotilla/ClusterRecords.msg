@@ -42,8 +42,8 @@ data ClusterTopicRemovalRecord versions 0 flexible 0+
 
 # One configuration value; null takes it back.
 data ClusterConfigRecord versions 0 flexible 0+
-  resourceType  int8       # Kafka's ConfigResource.Type: 2 topic, 4 broker
-  resourceName  string     # topic name; broker id, or empty for all brokers
+  resourceType  int8       # Kafka's ConfigResource.Type: 2 topic, 4 broker, 32 group (since format version 3)
+  resourceName  string     # topic name; group id; broker id, or empty for all brokers
   name          string
   value         string?
 

@@ -346,6 +346,7 @@ public final class BrokerProperties {
                             GroupProperties.MAX_SIZE,
                             GroupProperties.INITIAL_REBALANCE_DELAY_MS,
                             LogProperties.PRODUCER_ID_EXPIRATION_MS)),
+            new Section("Defaults and bounds of group configuration", GroupKeys.brokerProperties()),
             new Section(
                     "Transactions",
                     List.of(

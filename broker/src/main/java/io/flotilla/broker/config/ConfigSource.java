@@ -11,7 +11,9 @@ public enum ConfigSource {
     /** Set in the broker's properties file. */
     STATIC_BROKER_CONFIG(4),
     /** Set by nobody. */
-    DEFAULT_CONFIG(5);
+    DEFAULT_CONFIG(5),
+    /** Set on the group. */
+    DYNAMIC_GROUP_CONFIG(8);
 
     private final byte code;
 

@@ -8,6 +8,7 @@ import static io.flotilla.broker.config.BrokerProperties.SOCKET_REQUEST_MAX_BYTE
 import static io.flotilla.broker.config.GroupProperties.MAX_SESSION_TIMEOUT_MS;
 import static io.flotilla.broker.config.GroupProperties.MIN_SESSION_TIMEOUT_MS;
 
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /** Keeps limits that depend on each other consistent: one that the user did not set adapts, and two that were set must agree. */
@@ -29,6 +30,20 @@ final class DependentLimits {
         limits.order(MIN_SESSION_TIMEOUT_MS, 1, MAX_SESSION_TIMEOUT_MS);
         // With fewer than two heartbeats per timeout, one late packet starts an election.
         limits.order(RAFT_HEARTBEAT_MS, 2, RAFT_ELECTION_MS);
+        GroupKeys.TIMINGS.forEach(limits::fitHeartbeatIntoSession);
+    }
+
+    private void fitHeartbeatIntoSession(GroupKeys.Timing timing) {
+        Property<Integer> session =
+                Objects.requireNonNull(timing.sessionTimeoutMs().fallback());
+        Property<Integer> heartbeat =
+                Objects.requireNonNull(timing.heartbeatIntervalMs().fallback());
+        if (draft.get(session) <= draft.get(heartbeat)) {
+            draft.problem(
+                    draft.isSet(session) ? session : heartbeat,
+                    "%s, %d, must be greater than %s, %d"
+                            .formatted(session.name(), draft.get(session), heartbeat.name(), draft.get(heartbeat)));
+        }
     }
 
     /** A small request limit caps batches by itself, so the default of message.max.bytes need not follow it down. */

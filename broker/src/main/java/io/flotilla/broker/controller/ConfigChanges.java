@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Changes what is set on topics and brokers: all of it at once (AlterConfigs) or value by value (KIP-339). Each resource
+ * Changes what is set on topics, groups and brokers: all of it at once (AlterConfigs) or value by value (KIP-339). Each resource
  * succeeds or fails as a whole. Made for one request.
  */
 final class ConfigChanges {
@@ -36,6 +36,9 @@ final class ConfigChanges {
     private static final byte DELETE = 1;
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
+
+    /** A configuration outlives its group, so nothing else bounds their number. */
+    private static final int MAX_CONFIGURED_GROUPS = 100_000;
 
     private final MetadataState state;
     private final ConfigLayers layers;
@@ -100,10 +103,10 @@ final class ConfigChanges {
             }
             SortedMap<String, String> before = current(resource);
             SortedMap<String, String> after = wanted.get();
-            if (resource.type() == ConfigResource.TOPIC) {
-                ConfigRules.checkTopic(after, layers);
-            } else {
-                ConfigRules.checkBroker(after);
+            switch (resource.type()) {
+                case ConfigResource.TOPIC -> ConfigRules.checkTopic(after, layers);
+                case ConfigResource.GROUP -> ConfigRules.checkGroup(after, layers);
+                default -> ConfigRules.checkBroker(after);
             }
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
@@ -126,6 +129,9 @@ final class ConfigChanges {
             }
             return topic.configs();
         }
+        if (resource.type() == ConfigResource.GROUP) {
+            return currentOfGroup(resource.name());
+        }
         if (resource.type() != ConfigResource.BROKER) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, resource.refusal());
         }
@@ -140,6 +146,26 @@ final class ConfigChanges {
             throw new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, "No broker has the id " + broker);
         }
         return state.brokerConfigs(broker);
+    }
+
+    private SortedMap<String, String> currentOfGroup(String groupId) {
+        if (groupId.isEmpty()) {
+            throw new Refusal(ErrorCode.INVALID_REQUEST, "The group id must not be empty");
+        }
+        if (state.features.formatVersion() < 3) {
+            throw new Refusal(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Group configuration needs format version 3, and the cluster is at "
+                            + state.features.formatVersion());
+        }
+        SortedMap<String, String> configs = state.groupConfigs.get(groupId);
+        if (configs == null && state.groupConfigs.size() >= MAX_CONFIGURED_GROUPS) {
+            throw new Refusal(
+                    ErrorCode.POLICY_VIOLATION,
+                    "At most %d groups may have a configuration; delete those of groups that are gone"
+                            .formatted(MAX_CONFIGURED_GROUPS));
+        }
+        return configs == null ? new TreeMap<>() : configs;
     }
 
     private static SortedMap<String, String> replacement(AlterConfigsRequest.Resource asked) {
@@ -187,7 +213,7 @@ final class ConfigChanges {
     /** The items of a list in effect before this request. */
     private Set<String> items(ConfigResource resource, String name, SortedMap<String, String> set) {
         boolean topic = resource.type() == ConfigResource.TOPIC;
-        Property<?> property = topic ? ConfigRules.topicProperty(name).property() : ConfigRules.brokerProperty(name);
+        Property<?> property = ConfigRules.property(resource.type(), name);
         if (property.type() != ValueType.LIST) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG,

@@ -2,10 +2,14 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.GroupKey;
+import io.flotilla.broker.config.GroupKeys;
 import io.flotilla.broker.config.NearestName;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.config.TopicProperty;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.SortedMap;
 
@@ -45,6 +49,45 @@ final class ConfigRules {
                         name + " cannot be changed while brokers run; set it in the properties file and restart");
             }
         });
+    }
+
+    /** Checks everything that is to be set on one group; see {@link #checkTopic}. */
+    static void checkGroup(SortedMap<String, String> configs, ConfigLayers layers) {
+        configs.forEach((name, value) -> groupKey(name).problem(value, layers).ifPresent(problem -> {
+            throw new Refusal(ErrorCode.INVALID_CONFIG, problem);
+        }));
+        for (GroupKeys.Timing timing : GroupKeys.TIMINGS) {
+            GroupKey<Integer> session = timing.sessionTimeoutMs();
+            GroupKey<Integer> heartbeat = timing.heartbeatIntervalMs();
+            if (session.value(configs, layers) <= heartbeat.value(configs, layers)) {
+                throw new Refusal(
+                        ErrorCode.INVALID_CONFIG, session.name() + " must be greater than " + heartbeat.name());
+            }
+        }
+        String deadLetters = GroupKeys.DEAD_LETTER_TOPIC.value(configs, layers);
+        if (!deadLetters.isEmpty()) {
+            String problem = deadLetters.startsWith("__") ? "must not start with __" : TopicNames.problem(deadLetters);
+            if (problem != null) {
+                throw new Refusal(ErrorCode.INVALID_CONFIG, GroupKeys.DEAD_LETTER_TOPIC.name() + ": " + problem);
+            }
+        }
+    }
+
+    /** Returns the property of this name that a type of resource has. */
+    static Property<?> property(byte resourceType, String name) {
+        return switch (resourceType) {
+            case ConfigResource.TOPIC -> topicProperty(name).property();
+            case ConfigResource.GROUP -> groupKey(name).property();
+            default -> brokerProperty(name);
+        };
+    }
+
+    private static GroupKey<?> groupKey(String name) {
+        GroupKey<?> key = GroupKeys.all().get(name);
+        if (key == null) {
+            throw unknown("group", name, NearestName.of(name, GroupKeys.all().keySet()));
+        }
+        return key;
     }
 
     static TopicProperty<?> topicProperty(String name) {

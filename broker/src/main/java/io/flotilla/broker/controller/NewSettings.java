@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The values that one request sets or changes on one topic or broker, after {@link ConfigRules} has accepted them. */
+/** The values that one request sets or changes on one resource, after {@link ConfigRules} has accepted them. */
 @NullMarked
 final class NewSettings {
     private static final Logger LOG = LoggerFactory.getLogger(NewSettings.class);
@@ -51,11 +51,13 @@ final class NewSettings {
 
     /** Logs one warning that names the values without effect, if there are any. */
     void warnOfIgnored() {
+        if (resource.type() == ConfigResource.GROUP) {
+            return;
+        }
         boolean topic = resource.type() == ConfigResource.TOPIC;
         IgnoredSettings ignored = new IgnoredSettings();
         for (String name : values.keySet()) {
-            Property<?> property =
-                    topic ? ConfigRules.topicProperty(name).property() : ConfigRules.brokerProperty(name);
+            Property<?> property = ConfigRules.property(resource.type(), name);
             if (topic || property.dynamic()) {
                 ignored.addIfWithoutEffect(property);
             } else {

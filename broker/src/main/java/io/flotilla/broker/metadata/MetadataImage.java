@@ -35,6 +35,7 @@ public final class MetadataImage {
     private final QuotaTable quotas;
     private final TreePMap<String, String> clusterConfigs;
     private final TreePMap<Integer, TreePMap<String, String>> brokerConfigs;
+    private final TreePMap<String, TreePMap<String, String>> groupConfigs;
 
     MetadataImage(MetadataState state) {
         this.offset = state.offset;
@@ -55,6 +56,7 @@ public final class MetadataImage {
         this.scramUsers = state.scramUsers;
         this.clusterConfigs = state.clusterConfigs;
         this.brokerConfigs = state.brokerConfigs;
+        this.groupConfigs = state.groupConfigs;
     }
 
     /** Kafka-style cluster id (22 characters of URL-safe base64); null until the first broker has registered. */
@@ -200,6 +202,16 @@ public final class MetadataImage {
     /** The users that log in with a password. */
     public ScramUsers scramUsers() {
         return scramUsers;
+    }
+
+    /** What is set on a group; empty when nothing is. {@link GroupConfigs} gives the values in effect. */
+    public SortedMap<String, String> groupConfigs(String groupId) {
+        return groupConfigs.getOrDefault(groupId, TreePMap.empty());
+    }
+
+    /** The ids of the groups on which anything is set, in order. */
+    public Collection<String> configuredGroups() {
+        return groupConfigs.keySet();
     }
 
     /** Cluster-wide dynamic broker configuration (explicitly set values only). */

@@ -78,6 +78,7 @@ final class MetadataSnapshot {
         state.quotas.toRecords().forEach(this::add);
         addConfigs(ConfigResource.BROKER, "", state.clusterConfigs);
         state.brokerConfigs.forEach((broker, configs) -> addConfigs(ConfigResource.BROKER, broker.toString(), configs));
+        state.groupConfigs.forEach((group, configs) -> addConfigs(ConfigResource.GROUP, group, configs));
         for (TopicInfo topic : state.topicsByName.values()) {
             add(StateRecords.of(topic));
             addConfigs(ConfigResource.TOPIC, topic.name(), topic.configs());

@@ -74,6 +74,8 @@ public final class MetadataState {
 
     public TreePMap<String, String> clusterConfigs = TreePMap.empty();
     TreePMap<Integer, TreePMap<String, String>> brokerConfigs = TreePMap.empty();
+    /** By group id; no entry is empty. Since format version 3. */
+    public TreePMap<String, TreePMap<String, String>> groupConfigs = TreePMap.empty();
 
     /** Dynamic configuration of one broker; empty when none. */
     public TreePMap<String, String> brokerConfigs(int brokerId) {
@@ -227,6 +229,10 @@ public final class MetadataState {
             require(topic != null, "topic %s of a configuration does not exist", resource.name());
             SortedMap<String, String> configs = changed((TreePMap<String, String>) topic.configs(), record);
             put(topic.with(configs));
+        } else if (resource.type() == ConfigResource.GROUP) {
+            String group = resource.name();
+            TreePMap<String, String> configs = changed(groupConfigs.getOrDefault(group, TreePMap.empty()), record);
+            groupConfigs = configs.isEmpty() ? groupConfigs.minus(group) : groupConfigs.plus(group, configs);
         } else if (resource.isAllBrokers()) {
             clusterConfigs = changed(clusterConfigs, record);
         } else {

@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Holds {@code docs/configuration.md} to the definitions; with {@code -Dflotilla.docs.write=true} writes it anew. */
@@ -24,7 +26,7 @@ class ConfigurationDocTest {
         String text = Files.readString(file);
         int from = text.indexOf(BEGIN) + BEGIN.length();
         int to = text.indexOf(END);
-        String tables = brokerTables() + topicTable() + kafkaTable();
+        String tables = brokerTables() + topicTable() + groupTable() + kafkaTable();
         if (Boolean.getBoolean("flotilla.docs.write")) {
             Files.writeString(file, text.substring(0, from) + tables + text.substring(to));
             return;
@@ -67,6 +69,22 @@ class ConfigurationDocTest {
         return out.append('\n').toString();
     }
 
+    private static String groupTable() {
+        StringBuilder out = new StringBuilder("## Configuration of a group\n\n");
+        out.append(
+                        "Set with `kafka-configs --entity-type groups`, also before the group exists. It stays when the group")
+                .append(" is deleted. Classic groups use none of it.\n\n");
+        out.append("| Property | Default | Allowed | Broker's default and bounds | Meaning |\n|---|---|---|---|---|\n");
+        for (GroupKey<?> key : GroupKeys.all().values()) {
+            String related = Stream.of(key.fallback(), key.min(), key.max())
+                    .filter(Objects::nonNull)
+                    .map(property -> "`" + property.name() + "`")
+                    .collect(Collectors.joining(", "));
+            out.append(row(key.property(), related));
+        }
+        return out.append('\n').toString();
+    }
+
     private static String kafkaTable() {
         Map<String, List<String>> groups = new TreeMap<>();
         for (KafkaSettings.Row row : KafkaSettings.rows().values()) {
@@ -86,7 +104,9 @@ class ConfigurationDocTest {
         return "| `%s` | %s | %s | %s | %s |\n"
                 .formatted(
                         property.name(),
-                        property.defaultText() == null ? unset : "`" + property.defaultText() + "`",
+                        property.defaultText() == null || property.defaultText().isEmpty()
+                                ? unset
+                                : "`" + property.defaultText() + "`",
                         property.type().label() + ": " + property.allowed(),
                         fourth,
                         property.doc());

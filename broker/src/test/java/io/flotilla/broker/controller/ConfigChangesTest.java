@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.LoggedLines;
 import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.GroupConfig;
+import io.flotilla.broker.config.ShareStart;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Feature;
@@ -27,6 +29,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigChangesTest {
     private static final byte TOPIC = 2;
@@ -106,7 +110,7 @@ class ConfigChangesTest {
         assertThat(change(TOPIC, "t", op((byte) 9, "segment.ms", "1"))).isEqualTo(INVALID_REQUEST);
         assertThat(change(TOPIC, "t", op(SET, "segment.ms", "1"), op(DELETE, "segment.ms", null)))
                 .isEqualTo(INVALID_REQUEST);
-        assertThat(change(GROUP, "g", op(SET, "x", "1"))).isEqualTo(INVALID_REQUEST);
+        assertThat(change(GROUP, "", op(SET, "x", "1"))).isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "x", op(SET, "message.max.bytes", "1"))).isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "7", op(SET, "message.max.bytes", "1"))).isEqualTo(BROKER_ID_NOT_REGISTERED);
         assertThat(change(BROKER, "", op(SET, "no.such", "1"))).isEqualTo(INVALID_CONFIG);
@@ -169,6 +173,61 @@ class ConfigChangesTest {
                 new ConfigLayers(new TreeMap<>(), controller.image().clusterConfigs(), new TreeMap<>()));
         assertThat(config.retentionBytes()).isEqualTo(-1);
         assertThat(config.indexIntervalBytes()).isEqualTo(256);
+    }
+
+    @Test
+    void groupsAreConfiguredFromFormatVersion3On() {
+        assertThat(change(GROUP, "g", op(SET, "share.auto.offset.reset", "earliest")))
+                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        upgradeToFormat3();
+
+        assertThat(change(GROUP, "g", op(SET, "share.auto.offset.reset", "by_duration:PT1M")))
+                .isEqualTo(NONE);
+        assertThat(groupConfig("g", Map.of()).delivery().start()).isEqualTo(new ShareStart.ByDuration(60_000));
+        assertThat(groupConfig("other", Map.of()).delivery().start()).isEqualTo(new ShareStart.Latest());
+        assertThat(controller.image().configuredGroups()).containsExactly("g");
+        assertThat(replace(GROUP, "g")).isEqualTo(NONE);
+        assertThat(controller.image().configuredGroups()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "no.such.key, 1",
+        "consumer.session.timeout.ms, 44999",
+        "streams.heartbeat.interval.ms, 15001",
+        "streams.num.standby.replicas, 3",
+        "share.delivery.count.limit, many",
+        "share.auto.offset.reset, none",
+        "share.auto.offset.reset, by_duration:-PT1S",
+        "errors.deadletterqueue.topic.name, __consumer_offsets",
+        "errors.deadletterqueue.topic.name, a/b"
+    })
+    void aGroupsValuesAreChecked(String name, String value) {
+        upgradeToFormat3();
+        assertThat(change(GROUP, "g", op(SET, name, value))).isEqualTo(INVALID_CONFIG);
+    }
+
+    @Test
+    void aGroupsValueIsClampedToTheBrokersBoundsAndOtherwiseTheBrokersApplies() {
+        upgradeToFormat3();
+        change(GROUP, "g", op(SET, "consumer.session.timeout.ms", "60000"));
+        change(BROKER, "", op(SET, "group.consumer.assignment.interval.ms", "7"));
+
+        Map<String, String> file =
+                Map.of("group.consumer.max.session.timeout.ms", "50000", "group.consumer.heartbeat.interval.ms", "100");
+        assertThat(groupConfig("g", file).consumer()).isEqualTo(new GroupConfig.Timing(50_000, 100, 7));
+    }
+
+    private GroupConfig groupConfig(String groupId, Map<String, String> file) {
+        return GroupConfig.of(
+                controller.image().groupConfigs(groupId),
+                new ConfigLayers(new TreeMap<>(), controller.image().clusterConfigs(), new TreeMap<>(file)));
+    }
+
+    private void upgradeToFormat3() {
+        ClusterFeaturesRecord version3 =
+                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 3)).toRecord();
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(version3)), version3));
     }
 
     @Test

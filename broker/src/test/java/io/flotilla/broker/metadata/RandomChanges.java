@@ -44,7 +44,7 @@ final class RandomChanges {
         if (random.nextInt(12) == 0) {
             return userChange();
         }
-        return switch (random.nextInt(16)) {
+        return switch (random.nextInt(17)) {
             case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9));
             case 1 -> new ClusterVotersRecord(someBrokers());
             case 2 -> new ClusterProducerIdsRecord(random.nextLong(1L << 40));
@@ -52,6 +52,7 @@ final class RandomChanges {
             case 4 -> config(ConfigResource.BROKER, random.nextBoolean() ? "" : "" + random.nextInt(BROKERS));
             case 8 -> aclChange();
             case 5, 6, 7 -> brokerChange(state);
+            case 16 -> config(ConfigResource.GROUP, "group-" + random.nextInt(3));
             case 15 -> quotaChange();
             default -> topicChange(state);
         };

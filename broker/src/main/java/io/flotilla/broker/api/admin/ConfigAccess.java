@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.GroupKeys;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.config.ValueType;
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Authorization and auditing for the APIs that describe and alter configurations. */
 @NullMarked
 final class ConfigAccess {
-    private static final byte GROUP = 32;
-
     private ConfigAccess() {}
 
     /** Checks a right on a configuration resource. All but topics and groups belong to the cluster. */
@@ -26,7 +25,7 @@ final class ConfigAccess {
         ResourceType type =
                 switch (configType) {
                     case ConfigResource.TOPIC -> ResourceType.TOPIC;
-                    case GROUP -> ResourceType.GROUP;
+                    case ConfigResource.GROUP -> ResourceType.GROUP;
                     default -> ResourceType.CLUSTER;
                 };
         String resource = type == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : name;
@@ -38,6 +37,7 @@ final class ConfigAccess {
         String type =
                 switch (resource.type()) {
                     case ConfigResource.TOPIC -> "TOPIC";
+                    case ConfigResource.GROUP -> "GROUP";
                     case ConfigResource.BROKER -> "BROKER";
                     case ConfigResource.BROKER_LOGGER -> "BROKER_LOGGER";
                     default -> "UNKNOWN";
@@ -51,6 +51,7 @@ final class ConfigAccess {
                 configType == ConfigResource.BROKER ? BrokerProperties.all().get(name) : null;
         boolean harmless = configType == ConfigResource.BROKER_LOGGER
                 || (configType == ConfigResource.TOPIC && TopicProperties.all().containsKey(name))
+                || (configType == ConfigResource.GROUP && GroupKeys.all().containsKey(name))
                 || (broker != null && broker.type() != ValueType.PASSWORD);
         return value == null ? name : name + "=" + (harmless ? value : "[hidden]");
     }

@@ -3,6 +3,7 @@ package io.flotilla.broker.api.admin;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.ConfigSource;
+import io.flotilla.broker.config.GroupKey;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.Setting;
 import io.flotilla.broker.config.TopicProperty;
@@ -32,6 +33,12 @@ final class ConfigDescriber {
     Config topic(TopicProperty<?> property, SortedMap<String, String> set) {
         Setting effective = property.effective(set, layers);
         return entry(property.property(), effective, property.settings(set, layers), false);
+    }
+
+    /** @param set what is set on the group */
+    Config group(GroupKey<?> key, SortedMap<String, String> set) {
+        List<Setting> settings = key.settings(set, layers);
+        return entry(key.property(), settings.get(0), settings, false);
     }
 
     /** A property of this broker. */

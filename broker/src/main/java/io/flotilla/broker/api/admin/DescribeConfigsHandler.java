@@ -3,6 +3,7 @@ package io.flotilla.broker.api.admin;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.GroupKeys;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * DescribeConfigs. Topics are described by any broker, a broker by itself, because its properties file is known to nobody else;
+ * DescribeConfigs. Topics and groups are described by any broker, a broker by itself, because its properties file is known to nobody else;
  * with an empty name, what is set for all brokers. v3 has types and documentation (KIP-569).
  */
 public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest, DescribeConfigsResponse> {
@@ -102,6 +103,15 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
             TopicProperties.all().forEach((name, property) -> {
                 if (wanted.test(name)) {
                     configs.add(describer.topic(property, topic.configs()));
+                }
+            });
+        } else if (resource.type() == ConfigResource.GROUP) {
+            if (resource.name().isEmpty()) {
+                throw new ApiException(ErrorCode.INVALID_REQUEST, "The group id must not be empty");
+            }
+            GroupKeys.all().forEach((name, key) -> {
+                if (wanted.test(name)) {
+                    configs.add(describer.group(key, image.groupConfigs(resource.name())));
                 }
             });
         } else if (resource.isAllBrokers()) {

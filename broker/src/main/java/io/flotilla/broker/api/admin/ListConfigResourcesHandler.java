@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ListConfigResourcesHandler
         implements Handler<ListConfigResourcesRequest, ListConfigResourcesResponse> {
-    /** Kafka's further types, none of which has any resources here: client metrics, groups. */
-    private static final List<Byte> OTHER_TYPES = List.of((byte) 16, (byte) 32);
+    private static final byte CLIENT_METRICS = 16;
+    private static final List<Byte> OTHER_TYPES = List.of(ConfigResource.TOPIC, ConfigResource.GROUP, CLIENT_METRICS);
 
     private static final List<Byte> BROKER_TYPES = List.of(ConfigResource.BROKER, ConfigResource.BROKER_LOGGER);
 
@@ -45,7 +45,7 @@ public final class ListConfigResourcesHandler
             RequestContext context, ListConfigResourcesRequest request) {
         boolean all = context.apiVersion() > 0 && request.resourceTypes().isEmpty();
         for (Byte type : request.resourceTypes()) {
-            if (type != ConfigResource.TOPIC && !BROKER_TYPES.contains(type) && !OTHER_TYPES.contains(type)) {
+            if (!BROKER_TYPES.contains(type) && !OTHER_TYPES.contains(type)) {
                 return CompletableFuture.failedFuture(
                         new ApiException(ErrorCode.UNSUPPORTED_VERSION, "Resource type " + type + " is not known"));
             }
@@ -54,6 +54,9 @@ public final class ListConfigResourcesHandler
         List<Resource> resources = new ArrayList<>();
         if (all || request.resourceTypes().contains(ConfigResource.TOPIC)) {
             image.topics().forEach(topic -> resources.add(new Resource(topic.name(), ConfigResource.TOPIC)));
+        }
+        if (all || request.resourceTypes().contains(ConfigResource.GROUP)) {
+            image.configuredGroups().forEach(group -> resources.add(new Resource(group, ConfigResource.GROUP)));
         }
         for (byte type : BROKER_TYPES) {
             if (all || request.resourceTypes().contains(type)) {

@@ -127,14 +127,14 @@ class DescribeConfigsHandlerTest {
         assertThat(error(TOPIC, "bad name")).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
         assertThat(error(BROKER, "1")).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(error(BROKER, "x")).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(error((byte) 32, "g")).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(error((byte) 32, "")).isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 
     @Test
     void aRefusalNamesWhatWasAskedFor() {
         assertThat(result((byte) 8, "1").errorMessage()).contains("the loggers of broker '1'");
         assertThat(result((byte) 16, "m").errorMessage()).endsWith("not client metrics");
-        assertThat(result((byte) 32, "g").errorMessage()).endsWith("not groups");
+        assertThat(result((byte) 16, "m").errorMessage()).endsWith("not client metrics");
     }
 
     @Test

@@ -1,0 +1,60 @@
+package io.flotilla.broker.config;
+
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The configuration in effect for one group id, whatever the group's type. Immutable. {@link GroupKeys} explains each value.
+ * Classic groups use none of it.
+ */
+@NullMarked
+public record GroupConfig(
+        Timing consumer,
+        Timing share,
+        Timing streams,
+        Delivery delivery,
+        int streamsStandbyReplicas,
+        int streamsInitialDelayMs) {
+
+    /** The timing of membership in one type of group. */
+    public record Timing(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {}
+
+    /** How a share group delivers records. */
+    public record Delivery(
+            int lockDurationMs,
+            int deliveryLimit,
+            int maxLocks,
+            ShareStart start,
+            boolean readCommitted,
+            boolean renewEnabled,
+            Optional<String> deadLetterTopic,
+            boolean deadLetterCopiesRecord) {}
+
+    /** Parses what is set on a group, which the controller has validated, over the broker's properties. */
+    public static GroupConfig of(Map<String, String> group, ConfigLayers layers) {
+        return new GroupConfig(
+                timing(GroupKeys.CONSUMER, group, layers),
+                timing(GroupKeys.SHARE, group, layers),
+                timing(GroupKeys.STREAMS, group, layers),
+                new Delivery(
+                        GroupKeys.SHARE_LOCK_DURATION_MS.value(group, layers),
+                        GroupKeys.SHARE_DELIVERY_LIMIT.value(group, layers),
+                        GroupKeys.SHARE_MAX_LOCKS.value(group, layers),
+                        GroupKeys.SHARE_START.value(group, layers),
+                        GroupKeys.SHARE_ISOLATION.value(group, layers).equals("read_committed"),
+                        GroupKeys.SHARE_RENEW.value(group, layers),
+                        Optional.of(GroupKeys.DEAD_LETTER_TOPIC.value(group, layers))
+                                .filter(name -> !name.isEmpty()),
+                        GroupKeys.DEAD_LETTER_COPY.value(group, layers)),
+                GroupKeys.STREAMS_STANDBYS.value(group, layers),
+                GroupKeys.STREAMS_INITIAL_DELAY_MS.value(group, layers));
+    }
+
+    private static Timing timing(GroupKeys.Timing keys, Map<String, String> group, ConfigLayers layers) {
+        return new Timing(
+                keys.sessionTimeoutMs().value(group, layers),
+                keys.heartbeatIntervalMs().value(group, layers),
+                keys.assignmentIntervalMs().value(group, layers));
+    }
+}
