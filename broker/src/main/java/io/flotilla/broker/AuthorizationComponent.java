@@ -12,6 +12,7 @@ import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.audit.AuditFile;
 import io.flotilla.broker.security.audit.AuditLog;
+import io.flotilla.broker.security.audit.ChangeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,7 @@ final class AuthorizationComponent implements Component {
                         config.get(AuthorizerProperties.ALLOW_UNPROTECTED),
                         this::acls)
                 : null;
-        this.gatekeeper = new Gatekeeper(authorizer, audit());
+        this.gatekeeper = new Gatekeeper(authorizer, new ChangeLog(audit(), environment.clock()));
     }
 
     /** Null until the image has this process's registration: an older image may lack a denial. */

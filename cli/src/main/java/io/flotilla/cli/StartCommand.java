@@ -1,8 +1,10 @@
 package io.flotilla.cli;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.BrokerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,6 +62,7 @@ final class StartCommand implements Callable<Integer> {
         BrokerConfig config = containerData == null
                 ? BrokerConfig.load(file, overrides)
                 : BrokerConfig.loadInContainer(file, System.getenv(), overrides, containerData);
+        startLog(config);
         Broker broker;
         try {
             broker = Broker.start(config);
@@ -70,6 +75,23 @@ final class StartCommand implements Callable<Integer> {
         broker.shutdown();
         ended.set(true);
         return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private static void startLog(BrokerConfig config) {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            new BrokerLog(context, config).install();
+        }
+        Logger log = LoggerFactory.getLogger(Broker.class);
+        Runtime runtime = Runtime.getRuntime();
+        log.info(
+                "Starting {} on {} {}, with {} processors and {} MiB of heap, as process {}",
+                new Flotilla.Version().getVersion()[0],
+                System.getProperty("os.name"),
+                System.getProperty("os.arch"),
+                runtime.availableProcessors(),
+                runtime.maxMemory() >> 20,
+                ProcessHandle.current().pid());
+        log.info("Properties, besides the defaults: {}", Json.line(BrokerSettings.printable(config)));
     }
 
     /**

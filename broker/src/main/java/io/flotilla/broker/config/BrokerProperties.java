@@ -394,6 +394,7 @@ public final class BrokerProperties {
                             CleanerProperties.MAX_COMPACTION_LAG_MS,
                             CleanerProperties.DELETE_RETENTION_MS)),
             new Section("Authorization and auditing", AuthorizerProperties.ALL),
+            new Section("The broker's own log", LoggingProperties.ALL),
             new Section(
                     "Raft and shutdown",
                     List.of(

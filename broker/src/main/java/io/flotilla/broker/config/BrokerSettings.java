@@ -20,6 +20,8 @@ public final class BrokerSettings {
     private static final Pattern PREFIXED = Pattern.compile(
             "listener\\.name\\.[\\w-]+\\.(?:(?:plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.(?=sasl|connections))?(.+)");
 
+    private static final String HIDDEN = "[hidden]";
+
     private BrokerSettings() {}
 
     /** Returns the setting of this name, or null if neither Flotilla nor Kafka has it. */
@@ -61,6 +63,26 @@ public final class BrokerSettings {
         }
         KafkaSettings.Row row = KafkaSettings.find(property.name());
         return row != null && row.dynamic();
+    }
+
+    /**
+     * Returns the properties that differ from the built-in defaults, for a log. Passwords are hidden, also in URLs, and so are settings
+     * that only Kafka has: nothing here knows which of those are secret.
+     */
+    public static SortedMap<String, String> printable(BrokerConfig config) {
+        SortedMap<String, String> settings = new TreeMap<>(config.derivedDefaults());
+        settings.putAll(config.explicit());
+        settings.replaceAll((name, text) -> {
+            Matcher prefixed = PREFIXED.matcher(name);
+            Property<?> own = BrokerProperties.all().get(prefixed.matches() ? prefixed.group(1) : name);
+            return own == null || own.type() == ValueType.PASSWORD ? HIDDEN : withoutUrlSecrets(text);
+        });
+        return settings;
+    }
+
+    /** Hides the user, password and query of any URL in a text. */
+    public static String withoutUrlSecrets(String text) {
+        return text.replaceAll("://[^/,]*@", "://" + HIDDEN + "@").replaceAll("(://[^?]*\\?).*", "$1" + HIDDEN);
     }
 
     /** Returns the known name that is nearest to a misspelled one, or null if none is near. */

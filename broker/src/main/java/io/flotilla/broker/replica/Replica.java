@@ -468,7 +468,7 @@ public final class Replica extends ReplicaView {
             leaderId = leader;
             minInSync.membersChanged();
             if (lost) {
-                LOG.info("{}: no longer the leader, term {}", name, newTerm);
+                shard.electionLog().lost(name, newTerm);
                 lead(false);
                 endWaits(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             } else if (anotherTerm) {
@@ -491,7 +491,7 @@ public final class Replica extends ReplicaView {
             }
             appender.commits().advance(commitIndex);
             if (role == Role.LEADER && !leading && log.termAt(commitIndex) == term) {
-                LOG.info("{}: leader in term {} from offset {}", name, term, highWatermark);
+                shard.electionLog().won(name, term, highWatermark);
                 lastLedTerm = term;
                 lead(true);
             }

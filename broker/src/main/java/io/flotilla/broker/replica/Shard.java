@@ -40,6 +40,7 @@ public final class Shard {
     private final GroupHost host;
     private final LeaderSink leaders;
     private final LogThrottle logThrottle;
+    private final ElectionLog electionLog = new ElectionLog();
     private final ProducerLimit producerLimit;
     private final Set<Replica> replicas = new LinkedHashSet<>();
     private final Set<Replica> waited = new LinkedHashSet<>();
@@ -98,6 +99,7 @@ public final class Shard {
     void stop() {
         loop.execute(() -> {
             stopped = true;
+            electionLog.summarize();
             if (timer != null) {
                 timer.cancel();
             }
@@ -119,6 +121,10 @@ public final class Shard {
     /** For what is logged of replicas again and again, or because of other brokers. */
     LogThrottle logThrottle() {
         return logThrottle;
+    }
+
+    ElectionLog electionLog() {
+        return electionLog;
     }
 
     public GroupHost host() {
@@ -192,6 +198,7 @@ public final class Shard {
             List<PartitionLog> logs = replicas.stream().map(Replica::log).toList();
             replicas.forEach(replica -> replica.tick(millis));
             producerLimit.enforce(logs, millis);
+            electionLog.summarize();
         }
     }
 }

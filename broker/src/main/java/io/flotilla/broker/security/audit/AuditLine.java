@@ -63,23 +63,24 @@ final class AuditLine {
 
     private AuditLine text(String key, @Nullable String value) {
         json.append(",\"").append(key).append("\":");
-        if (value == null) {
-            json.append("null");
-            return this;
-        }
-        json.append('"');
+        json.append(value == null ? "null" : '"' + escaped(value) + '"');
+        return this;
+    }
+
+    /** Returns a text as the content of a JSON string, in printable ASCII and cut to a limit. */
+    static String escaped(String value) {
+        StringBuilder out = new StringBuilder();
         for (int i = 0; i < Math.min(value.length(), MAX_TEXT_CHARS); i++) {
             char c = value.charAt(i);
             if (c == '"' || c == '\\') {
-                json.append('\\').append(c);
+                out.append('\\').append(c);
             } else if (c < ' ' || c > '~') {
-                json.append("\\u").append(HexFormat.of().toHexDigits(c));
+                out.append("\\u").append(HexFormat.of().toHexDigits(c));
             } else {
-                json.append(c);
+                out.append(c);
             }
         }
-        json.append(value.length() > MAX_TEXT_CHARS ? "...\"" : "\"");
-        return this;
+        return out.append(value.length() > MAX_TEXT_CHARS ? "..." : "").toString();
     }
 
     private String end() {

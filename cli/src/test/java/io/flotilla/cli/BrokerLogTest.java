@@ -1,0 +1,93 @@
+package io.flotilla.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.BrokerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+
+class BrokerLogTest {
+    private final LoggerContext context = new LoggerContext();
+
+    @TempDir
+    Path dir;
+
+    @AfterEach
+    void closeFiles() {
+        context.stop();
+    }
+
+    @Test
+    void anEventWithItsExceptionIsOneLineOfJson() throws IOException {
+        Path file = dir.resolve("logs/broker.log");
+        logger(Map.of("logging.file", file.toString(), "logging.format", "json"))
+                .warn("two\n\"lines\"", new IOException("no space"));
+
+        assertThat(Files.readAllLines(file)).hasSize(1);
+        JsonNode line = new ObjectMapper().readTree(file.toFile());
+        assertThat(line.get("message").asText()).isEqualTo("two\n\"lines\"");
+        assertThat(line.get("broker").asInt()).isEqualTo(7);
+        assertThat(line.get("exception").asText()).contains("no space");
+        assertThat(OffsetDateTime.parse(line.get("time").asText()).getYear()).isGreaterThan(2000);
+    }
+
+    @Test
+    void theFileRotatesAndKeepsItsBackups() throws IOException {
+        Path file = dir.resolve("broker.log");
+        Logger log = logger(
+                Map.of("logging.file", file.toString(), "logging.file.max.bytes", "1024", "logging.file.backups", "2"));
+        for (int i = 0; i < 200; i++) {
+            log.info("line {}", i);
+        }
+
+        assertThat(dir.toFile().list()).containsExactlyInAnyOrder("broker.log", "broker.log.1", "broker.log.2");
+        assertThat(Files.readAllLines(file))
+                .last()
+                .asString()
+                .matches("\\S+ [\\d:.]+(Z|[+-]\\d\\d:\\d\\d) INFO +test: line 199");
+    }
+
+    @Test
+    void aFileThatCannotBeWrittenIsRefused() {
+        assertThatThrownBy(() -> logger(Map.of("logging.file", dir.toString())))
+                .hasMessageContaining("cannot write logging.file " + dir);
+        assertThatThrownBy(() -> logger(Map.of("logging.file", dir + "/%d.log")))
+                .hasMessageContaining("without percent");
+    }
+
+    @Test
+    void theLoggedPropertiesHoldNoSecret() {
+        BrokerConfig config = BrokerConfig.of(Map.of(
+                "node.id", "7",
+                "inter.broker.secret", "hunter2-hunter2-hunter2-hunter2-hunter2",
+                "listener.name.plaintext.ssl.key.password", "hunter2"));
+
+        assertThat(BrokerSettings.printable(config).toString())
+                .contains("node.id=7", "inter.broker.secret=[hidden]")
+                .doesNotContain("hunter2");
+        assertThat(BrokerSettings.withoutUrlSecrets("https://ann:hunter2@example.com/keys?token=hunter2"))
+                .isEqualTo("https://[hidden]@example.com/keys?[hidden]");
+    }
+
+    private Logger logger(Map<String, String> settings) {
+        Map<String, String> properties = new HashMap<>(settings);
+        properties.put("node.id", "7");
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        new BrokerLog(context, BrokerConfig.of(properties)).install();
+        return context.getLogger("test");
+    }
+}
