@@ -92,6 +92,8 @@ public final class Broker {
         all.add(new RecordsComponent(parts, transactions.appends()));
         all.add(groups);
         all.add(transactions);
+        ShareStateComponent shareState = new ShareStateComponent(parts, groups);
+        all.add(shareState);
         all.add(new BalanceComponent(parts));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));

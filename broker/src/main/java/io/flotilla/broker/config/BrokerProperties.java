@@ -348,6 +348,13 @@ public final class BrokerProperties {
                             LogProperties.PRODUCER_ID_EXPIRATION_MS)),
             new Section("Defaults and bounds of group configuration", GroupKeys.brokerProperties()),
             new Section(
+                    "Share coordinator",
+                    List.of(
+                            ShareCoordinatorProperties.PARTITIONS,
+                            ShareCoordinatorProperties.REPLICATION_FACTOR,
+                            ShareCoordinatorProperties.SEGMENT_BYTES,
+                            ShareCoordinatorProperties.WRITE_TIMEOUT_MS)),
+            new Section(
                     "Transactions",
                     List.of(
                             TransactionProperties.MAX_TIMEOUT_MS,

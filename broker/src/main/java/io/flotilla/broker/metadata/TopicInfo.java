@@ -44,7 +44,7 @@ public record TopicInfo(String name, UUID id, PVector<Assignment> assignments, S
         return each(Assignment::target);
     }
 
-    /** Internal topics are the brokers' own: {@code __consumer_offsets}, {@code __transaction_state}. */
+    /** Internal topics are the brokers' own, such as {@code __consumer_offsets}. */
     public boolean internal() {
         return TopicNames.isInternal(name);
     }

@@ -6,6 +6,8 @@ public final class TopicNames {
     public static final String CONSUMER_OFFSETS = "__consumer_offsets";
     /** The topic that holds the state of transactional ids. */
     public static final String TRANSACTION_STATE = "__transaction_state";
+    /** The topic that holds the state of share partitions. */
+    public static final String SHARE_GROUP_STATE = "__share_group_state";
     /** The name Kafka gives the metadata log; no topic may have it. */
     public static final String CLUSTER_METADATA = "__cluster_metadata";
 
@@ -14,9 +16,9 @@ public final class TopicNames {
 
     private TopicNames() {}
 
-    /** Whether a topic is the brokers' own: {@code __consumer_offsets} or {@code __transaction_state}. */
+    /** Whether a topic is the brokers' own, in which a coordinator keeps its state. */
     public static boolean isInternal(String name) {
-        return name.equals(CONSUMER_OFFSETS) || name.equals(TRANSACTION_STATE);
+        return name.equals(CONSUMER_OFFSETS) || name.equals(TRANSACTION_STATE) || name.equals(SHARE_GROUP_STATE);
     }
 
     /** What is wrong with a name, for the user, or null when it is fine. */

@@ -1,5 +1,6 @@
 package io.flotilla.broker.txn;
 
+import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;

@@ -2,11 +2,9 @@ package io.flotilla.broker.txn;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.wire.message.MalformedMessageException;
-import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.TransactionLogKey;
 import io.flotilla.wire.message.TransactionLogValue;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +33,7 @@ final class TransactionRecords {
                 .transactionLastUpdateTimestampMs(transaction.updatedMs())
                 .clientTransactionVersion(transaction.version())
                 .build();
-        return new MachineRecord(key(transactionalId), encode(VALUE_VERSION, value, VALUE_VERSION));
+        return new MachineRecord(key(transactionalId), MachineRecord.encode(VALUE_VERSION, value, VALUE_VERSION));
     }
 
     static MachineRecord tombstone(String transactionalId) {
@@ -73,14 +71,6 @@ final class TransactionRecords {
     }
 
     private static byte[] key(String transactionalId) {
-        return encode(KEY_TYPE, new TransactionLogKey(transactionalId), KEY_VERSION);
-    }
-
-    private static byte[] encode(short prefix, Message message, short version) {
-        byte[] bytes = new byte[Short.BYTES + message.size(version)];
-        ByteBuf out = Unpooled.wrappedBuffer(bytes).writerIndex(0);
-        out.writeShort(prefix);
-        message.write(out, version);
-        return bytes;
+        return MachineRecord.encode(KEY_TYPE, new TransactionLogKey(transactionalId), KEY_VERSION);
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.txn;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

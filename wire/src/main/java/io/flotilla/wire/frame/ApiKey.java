@@ -7,6 +7,7 @@ import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
+import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.Api;
 import io.flotilla.wire.message.ApiMessage;
@@ -19,6 +20,7 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.DeleteAclsRequest;
 import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
+import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
 import io.flotilla.wire.message.DescribeBalanceRequest;
@@ -30,6 +32,7 @@ import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
@@ -62,6 +65,7 @@ import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
+import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
@@ -70,12 +74,16 @@ import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
+import io.flotilla.wire.message.ShareGroupDescribeRequest;
+import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
+import io.flotilla.wire.message.ShareOffsetsRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.WriteShareStateRequest;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
@@ -139,10 +147,15 @@ public enum ApiKey {
     CONSUMER_GROUP_HEARTBEAT(ConsumerGroupHeartbeatRequest.API),
     LIST_CONFIG_RESOURCES(ListConfigResourcesRequest.API),
     DESCRIBE_TOPIC_PARTITIONS(DescribeTopicPartitionsRequest.API),
+    SHARE_GROUP_HEARTBEAT(ShareGroupHeartbeatRequest.API),
+    SHARE_GROUP_DESCRIBE(ShareGroupDescribeRequest.API),
     SHARE_FETCH(ShareFetchRequest.API),
     SHARE_ACKNOWLEDGE(ShareAcknowledgeRequest.API),
     ADD_RAFT_VOTER(AddRaftVoterRequest.API),
     REMOVE_RAFT_VOTER(RemoveRaftVoterRequest.API),
+    DESCRIBE_SHARE_GROUP_OFFSETS(DescribeShareGroupOffsetsRequest.API),
+    ALTER_SHARE_GROUP_OFFSETS(AlterShareGroupOffsetsRequest.API),
+    DELETE_SHARE_GROUP_OFFSETS(DeleteShareGroupOffsetsRequest.API),
     PEER_HELLO(PeerHelloRequest.API),
     PEER_FRAME(PeerFrameRequest.API),
     FORWARD(ForwardRequest.API),
@@ -158,7 +171,10 @@ public enum ApiKey {
     TRANSACTION_OUTCOMES(TransactionOutcomesRequest.API),
     SET_BROKER_STATE(SetBrokerStateRequest.API),
     DESCRIBE_BALANCE(DescribeBalanceRequest.API),
-    REBALANCE(RebalanceRequest.API);
+    REBALANCE(RebalanceRequest.API),
+    READ_SHARE_STATE(ReadShareStateRequest.API),
+    WRITE_SHARE_STATE(WriteShareStateRequest.API),
+    SHARE_OFFSETS(ShareOffsetsRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

@@ -52,6 +52,7 @@ final class KafkaMessages {
                 "org.apache.kafka.common.message." + definition.name() + "Data",
                 "org.apache.kafka.common.message." + definition.name(),
                 "org.apache.kafka.coordinator.group.generated." + definition.name(),
+                "org.apache.kafka.coordinator.share.generated." + definition.name(),
                 "org.apache.kafka.coordinator.transaction.generated." + definition.name())) {
             try {
                 return Class.forName(name);

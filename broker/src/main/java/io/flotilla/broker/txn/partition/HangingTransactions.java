@@ -1,5 +1,6 @@
 package io.flotilla.broker.txn.partition;
 
+import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.ClusterView;
@@ -7,7 +8,6 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.txn.BrokerChannel;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TransactionOutcome;
 import io.flotilla.broker.txn.TxnPartition;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.txn;
+package io.flotilla.broker.coordinator.topic;
 
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.ApiMessage;

@@ -1,0 +1,21 @@
+# The records of __share_group_state. Key and value are each preceded by an int16: before a key, its type, which is 0;
+# before a value, its version. A null value removes the share partition.
+data ShareSnapshotKey versions 0
+  groupId    string
+  topicId    uuid
+  partition  int32
+
+# The whole state of a share partition; each record replaces the one before.
+data ShareSnapshotValue versions 0 flexible 0+
+  snapshotEpoch          int32
+  stateEpoch             int32
+  leaderEpoch            int32
+  startOffset            int64
+  deliveryCompleteCount  int32    = -1 tag 0
+  createTimestamp        int64
+  writeTimestamp         int64
+  stateBatches           []Batch
+    firstOffset          int64
+    lastOffset           int64
+    deliveryState        int8
+    deliveryCount        int16
