@@ -36,4 +36,9 @@ public final class ReplicaCodes {
     }
 
     private ReplicaCodes() {}
+
+    /** The problem of an open replica whose log directory refuses new records. */
+    public static String shortOfSpace(String directory) {
+        return directory + " is short of space";
+    }
 }

@@ -230,7 +230,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
 
     private static String problem(Replica replica) {
         boolean full = !replica.isFailed() && replica.directory().isShortOfSpace();
-        return full ? replica.directory().path() + " is short of space" : replica.failure();
+        return full ? ReplicaCodes.shortOfSpace(replica.directory().path().toString()) : replica.failure();
     }
 
     /** What a change of the members waits for, in words; null when none is under way. */

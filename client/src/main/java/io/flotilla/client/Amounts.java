@@ -1,0 +1,36 @@
+package io.flotilla.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/** Writes sizes, durations and counts for people. */
+@NullMarked
+public final class Amounts {
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+
+    private Amounts() {}
+
+    /** Returns a text such as {@code 1.5 GiB}, or {@code -} for a negative size, which means unknown. */
+    public static String bytes(long bytes) {
+        if (bytes < 1024) {
+            return bytes < 0 ? "-" : bytes + " B";
+        }
+        int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
+        return String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
+    }
+
+    /** Returns a text such as {@code 40 s}, {@code 3 min} or {@code 2 h 5 min}. */
+    public static String duration(Duration duration) {
+        if (duration.toSeconds() < 120) {
+            return duration.toSeconds() + " s";
+        }
+        return (duration.toHours() == 0 ? "" : duration.toHours() + " h ") + duration.toMinutesPart() + " min";
+    }
+
+    /** Returns a text such as {@code 1 replica} or {@code 2 replicas}. */
+    public static String count(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,93 @@
+package io.flotilla.client.health;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.Balancing;
+import io.flotilla.client.ClusterState;
+import io.flotilla.client.ClusterState.Broker;
+import io.flotilla.client.ClusterState.Disk;
+import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The findings about single brokers and their disks. */
+final class BrokerChecks {
+    private static final double MIN_FREE_SHARE = 0.1;
+
+    private BrokerChecks() {}
+
+    static Stream<Finding> down(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .filter(broker -> !broker.alive())
+                .map(broker -> new Finding(
+                        Kind.BROKER_DOWN, "Broker %d (%s) is down".formatted(broker.id(), broker.address())));
+    }
+
+    static Stream<Finding> disks(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.disks().stream().flatMap(disk -> disk(broker, disk)));
+    }
+
+    private static Stream<Finding> disk(Broker broker, Disk disk) {
+        String name = "Log directory %s of broker %d".formatted(disk.path(), broker.id());
+        if (disk.failed()) {
+            return Stream.of(new Finding(Kind.DISK_FAILED, name + " has failed"));
+        }
+        String free = "%s has %s of %s free"
+                .formatted(name, Amounts.bytes(disk.freeBytes()), Amounts.bytes(disk.totalBytes()));
+        String refusal = ReplicaCodes.shortOfSpace(disk.path());
+        if (broker.replicas().stream().anyMatch(replica -> refusal.equals(replica.problem()))) {
+            return Stream.of(new Finding(Kind.DISK_FULL, free + " and refuses new records"));
+        }
+        boolean filling = disk.freeBytes() >= 0 && disk.freeBytes() < disk.totalBytes() * MIN_FREE_SHARE;
+        return filling ? Stream.of(new Finding(Kind.DISK_FILLING, free)) : Stream.empty();
+    }
+
+    static Stream<Finding> stoppedReplicas(ClusterState cluster) {
+        return cluster.brokers().stream().flatMap(broker -> {
+            List<String> stopped = broker.replicas().stream()
+                    .filter(BrokerChecks::isStopped)
+                    .map(PartitionChecks::name)
+                    .toList();
+            return PartitionChecks.about(
+                    Kind.REPLICAS_STOPPED,
+                    "Replicas on broker " + broker.id() + " have stopped or cannot open",
+                    stopped);
+        });
+    }
+
+    /** A replica that is not open and has no problem is about to open. */
+    private static boolean isStopped(Replica replica) {
+        return replica.state() == ReplicaCodes.STOPPED
+                || (replica.state() == ReplicaCodes.NOT_OPENED && replica.problem() != null);
+    }
+
+    static Stream<Finding> plannedWork(ClusterState cluster) {
+        return cluster.balance().stream()
+                .flatMap(status -> status.brokers().stream())
+                .flatMap(BrokerChecks::plannedWork);
+    }
+
+    private static Stream<Finding> plannedWork(Balancing.Broker broker) {
+        String name = "Broker " + broker.id();
+        if (broker.blocker() != null) {
+            return Stream.of(new Finding(
+                    Kind.BROKER_BLOCKED,
+                    "%s (%s) is blocked: %s".formatted(name, broker.state().label(), broker.blocker())));
+        }
+        return switch (broker.state()) {
+            case ACTIVE -> Stream.empty();
+            case MAINTENANCE -> Stream.of(new Finding(Kind.MAINTENANCE, name + " is in maintenance"));
+            case DECOMMISSIONING ->
+                Stream.of(new Finding(
+                        Kind.DECOMMISSIONING,
+                        name + " is being decommissioned and still has "
+                                + Amounts.count(broker.replicas(), "replica")));
+        };
+    }
+
+    static Stream<Finding> unread(ClusterState cluster) {
+        return cluster.unread().stream().map(what -> new Finding(Kind.NOT_CHECKED, "Could not check " + what));
+    }
+}

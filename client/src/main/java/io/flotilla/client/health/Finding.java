@@ -1,0 +1,70 @@
+package io.flotilla.client.health;
+
+import java.util.List;
+
+/**
+ * One thing that an operator should know about a cluster.
+ *
+ * @param message what is the matter, in a sentence without a full stop
+ * @param partitions those concerned, such as {@code orders-0}; may be empty
+ */
+public record Finding(Kind kind, String message, List<String> partitions) {
+    /** How much a finding matters, in rising order. */
+    public enum Severity {
+        /** Planned work is in progress. */
+        INFO,
+        /** Clients are served, with less margin than planned. */
+        WARNING,
+        /** Some clients cannot read or write. */
+        CRITICAL
+    }
+
+    /** What a finding is about. Scripts match these names, so they never change. */
+    public enum Kind {
+        METADATA_LEADERLESS(
+                Severity.CRITICAL, "Start a majority of the metadata voters. If they are lost, see docs/recovery.md."),
+        LEADERLESS(Severity.CRITICAL, Kind.EXPLAIN),
+        BELOW_MIN_IN_SYNC(Severity.CRITICAL, Kind.EXPLAIN),
+        RECORDS_CORRUPT(Severity.CRITICAL, Kind.EXPLAIN),
+        DISK_FULL(Severity.CRITICAL, "Free space, shorten retention or add a broker."),
+        BROKER_DOWN(Severity.WARNING, "Start it, or remove it with `flotilla broker decommission`."),
+        UNDER_REPLICATED(Severity.WARNING, Kind.EXPLAIN),
+        REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
+        DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/recovery.md."),
+        DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
+        TRANSACTION_STUCK(Severity.WARNING, "End it with `flotilla transaction abort`; see docs/transactions.md."),
+        BROKER_BLOCKED(Severity.WARNING, "See docs/balancing.md."),
+        NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
+        DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
+        MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
+        MOVING(Severity.INFO, "");
+
+        private static final String EXPLAIN = "`flotilla partition explain TOPIC-N` says why.";
+
+        private final Severity severity;
+        private final String advice;
+
+        Kind(Severity severity, String advice) {
+            this.severity = severity;
+            this.advice = advice;
+        }
+
+        public Severity severity() {
+            return severity;
+        }
+
+        /** What to do; empty if nothing. */
+        public String advice() {
+            return advice;
+        }
+    }
+
+    /** Creates a finding about no partition in particular. */
+    public Finding(Kind kind, String message) {
+        this(kind, message, List.of());
+    }
+
+    public Severity severity() {
+        return kind.severity();
+    }
+}

@@ -1,0 +1,102 @@
+package io.flotilla.client.health;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.ClusterState;
+import io.flotilla.client.ClusterState.Partition;
+import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The findings about partitions. Each kind is one finding, however many partitions it concerns. */
+final class PartitionChecks {
+    /** The default of {@code transaction.max.timeout.ms}, after which a coordinator has aborted any transaction. */
+    private static final Duration MAX_TRANSACTION_AGE = Duration.ofMinutes(15);
+
+    private PartitionChecks() {}
+
+    static Stream<Finding> replication(ClusterState cluster) {
+        Stream<Finding> metadata = isLed(cluster.metadata())
+                ? Stream.empty()
+                : Stream.of(new Finding(
+                        Kind.METADATA_LEADERLESS,
+                        "The cluster metadata has no leader, so topics, settings and brokers cannot change"));
+        List<String> leaderless = names(cluster.partitions().stream(), partition -> !isLed(partition));
+        List<String> belowMinimum = names(
+                cluster.partitions().stream(),
+                partition -> isLed(partition) && partition.inSync().size() < partition.minInSync());
+        List<String> underReplicated =
+                names(cluster.groups(), partition -> isLed(partition) && isUnderReplicated(partition));
+        return Stream.of(
+                        metadata,
+                        about(Kind.LEADERLESS, "No leader", leaderless),
+                        about(Kind.BELOW_MIN_IN_SYNC, "Fewer in-sync replicas than min.insync.replicas", belowMinimum),
+                        about(Kind.UNDER_REPLICATED, "Under-replicated", underReplicated))
+                .flatMap(Function.identity());
+    }
+
+    private static boolean isLed(Partition partition) {
+        return partition.leader() != ClusterState.NO_LEADER;
+    }
+
+    /** A replica that a move is still filling, or has already dropped, does not count. */
+    private static boolean isUnderReplicated(Partition partition) {
+        return !partition.inSync().containsAll(partition.current())
+                && !partition.inSync().containsAll(partition.target());
+    }
+
+    static Stream<Finding> corruption(ClusterState cluster) {
+        return about(
+                Kind.RECORDS_CORRUPT,
+                "Corrupt records that no other replica has",
+                reported(cluster, replica -> replica.loss() != null));
+    }
+
+    static Stream<Finding> transactions(ClusterState cluster) {
+        return about(
+                Kind.TRANSACTION_STUCK,
+                "A transaction has blocked read_committed consumers for over " + Amounts.duration(MAX_TRANSACTION_AGE),
+                reported(cluster, replica -> replica.leading() && replica.txnAgeMs() > MAX_TRANSACTION_AGE.toMillis()));
+    }
+
+    static Stream<Finding> moves(ClusterState cluster) {
+        String copied = cluster.balance()
+                .filter(status -> status.moveBytesTotal() > 0)
+                .map(status -> ", with %s of %s copied"
+                        .formatted(Amounts.bytes(status.moveBytesDone()), Amounts.bytes(status.moveBytesTotal())))
+                .orElse("");
+        return about(
+                Kind.MOVING,
+                "Replicas are moving" + copied,
+                names(
+                        cluster.partitions().stream(),
+                        partition -> !partition.current().equals(partition.target())));
+    }
+
+    /** Returns one finding, or none if no partition is concerned. */
+    static Stream<Finding> about(Kind kind, String what, List<String> partitions) {
+        return partitions.isEmpty()
+                ? Stream.empty()
+                : Stream.of(new Finding(kind, what + ": " + Amounts.count(partitions.size(), "partition"), partitions));
+    }
+
+    static List<String> names(Stream<Partition> partitions, Predicate<Partition> concerned) {
+        return partitions.filter(concerned).map(Partition::name).toList();
+    }
+
+    static String name(Replica replica) {
+        return replica.topic() + "-" + replica.partition();
+    }
+
+    private static List<String> reported(ClusterState cluster, Predicate<Replica> concerned) {
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.replicas().stream())
+                .filter(concerned)
+                .map(PartitionChecks::name)
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,41 @@
+package io.flotilla.client.health;
+
+import io.flotilla.client.ClusterState;
+import io.flotilla.client.ClusterState.Partition;
+import java.util.List;
+
+/**
+ * Whether one broker can be stopped now. The answer is for one broker at a time: stopping it changes the answer for the others.
+ *
+ * @param safe whether every partition is known to stay writable
+ * @param partitions those that would lose their majority or fall below {@code min.insync.replicas}; empty in an unsafe answer when the
+ *     cluster could not be read completely
+ */
+public record StopCheck(int broker, boolean safe, List<String> partitions) {
+    public static StopCheck of(ClusterState cluster, int broker) {
+        boolean alive = cluster.brokers().stream().anyMatch(other -> other.id() == broker && other.alive());
+        List<String> needing = PartitionChecks.names(cluster.groups(), partition -> alive && needs(partition, broker));
+        return new StopCheck(broker, needing.isEmpty() && cluster.unread().isEmpty(), needing);
+    }
+
+    private static boolean needs(Partition partition, int broker) {
+        if (partition.leader() == ClusterState.NO_LEADER) {
+            // Without a leader nobody knows which replicas are in sync, and the election may need any of them.
+            return partition.replicas().contains(broker);
+        }
+        if (!partition.inSync().contains(broker)) {
+            return false;
+        }
+        List<Integer> left =
+                partition.inSync().stream().filter(id -> id != broker).toList();
+        // A move counts on its new voters only once all have caught up.
+        boolean switching = partition.inSync().containsAll(partition.adding());
+        return left.size() < partition.minInSync()
+                || !isMajority(left, partition.current())
+                || (switching && !isMajority(left, partition.target()));
+    }
+
+    private static boolean isMajority(List<Integer> brokers, List<Integer> voters) {
+        return voters.stream().filter(brokers::contains).count() > voters.size() / 2;
+    }
+}
