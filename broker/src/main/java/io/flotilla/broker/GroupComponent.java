@@ -14,15 +14,20 @@ import io.flotilla.broker.api.group.SyncGroupHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.group.GroupContext;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.GroupPlugins;
 import io.flotilla.broker.group.GroupSettings;
+import io.flotilla.broker.group.GroupType;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.model.LogId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** Consumer groups and their committed offsets, coordinated on the partitions of {@code __consumer_offsets}. */
@@ -39,12 +44,19 @@ final class GroupComponent implements Component {
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.groups = new GroupCoordinators(
                 GroupSettings.of(parts.config()),
+                new GroupPlugins(
+                        parts.metadata()::image, parts.environment().scheduler().blocking(), groupTypes()),
                 parts.environment().clock(),
                 parts.environment().random(),
                 parts.metadata(),
                 parts.leaders(),
                 parts.shards(),
                 this::createTopic);
+    }
+
+    private List<Function<GroupContext, GroupType>> groupTypes() {
+        List<Function<GroupContext, GroupType>> types = new ArrayList<>();
+        return types;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.

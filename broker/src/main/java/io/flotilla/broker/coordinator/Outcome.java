@@ -43,6 +43,13 @@ public record Outcome<R>(
         return new Outcome<>(records, atomic, response, held, deliveries, all);
     }
 
+    /** Returns this outcome with other records before its own. */
+    public Outcome<R> after(List<MachineRecord> earlier) {
+        List<MachineRecord> all = new ArrayList<>(earlier);
+        all.addAll(records);
+        return new Outcome<>(all, atomic, response, held, deliveries, followUps);
+    }
+
     /** A response that changes nothing. */
     public static <R> Outcome<R> read(R response) {
         return new Outcome<>(List.of(), response);

@@ -20,12 +20,14 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
     public static final String TOPIC = TopicNames.CONSUMER_OFFSETS;
 
     private final GroupSettings settings;
+    private final GroupPlugins plugins;
     private final Clock clock;
     private final RandomSource random;
 
     /** @param createTopic asks for {@code __consumer_offsets} to be created; called often, must return at once */
     public GroupCoordinators(
             GroupSettings settings,
+            GroupPlugins plugins,
             Clock clock,
             RandomSource random,
             MetadataCache metadata,
@@ -34,6 +36,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
             Runnable createTopic) {
         super(TOPIC, clock, metadata, leaders, liveness, createTopic);
         this.settings = settings;
+        this.plugins = plugins;
         this.clock = clock;
         this.random = random;
     }
@@ -54,6 +57,6 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
 
     @Override
     protected GroupMachine newMachine(int partition, int term, Timers timers, IntSupplier maxBatchBytes) {
-        return new GroupMachine(settings, clock, random, timers, maxBatchBytes);
+        return new GroupMachine(settings, clock, random, timers, maxBatchBytes, plugins);
     }
 }

@@ -1,6 +1,6 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
@@ -30,11 +30,14 @@ import org.slf4j.LoggerFactory;
  * change by commands, and a record of the whole group is written when a generation becomes stable or empty (as Kafka does):
  * that record is a picture for the next leader, who goes on from it without a rebalance. The rebalance under way when a
  * leader falls is lost with it, and the members start it again.
+ *
+ * <p>That describes classic groups. Each other {@link GroupType} keeps its own groups; {@link GroupIds} tells whose an id is.
  */
 public final class GroupMachine implements CoordinatorMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
 
     private final Map<String, Group> groups = new LinkedHashMap<>();
+    private final GroupIds ids = new GroupIds(groups);
     private final PendingOffsets pending = new PendingOffsets();
     private final GroupSettings settings;
     private final LogThrottle logThrottle;
@@ -48,20 +51,43 @@ public final class GroupMachine implements CoordinatorMachine {
 
     /** @param maxBatchBytes how large a batch of the partition may be at the moment */
     public GroupMachine(
-            GroupSettings settings, Clock clock, RandomSource random, Timers timers, IntSupplier maxBatchBytes) {
+            GroupSettings settings,
+            Clock clock,
+            RandomSource random,
+            Timers timers,
+            IntSupplier maxBatchBytes,
+            GroupPlugins plugins) {
         this.settings = settings;
         this.logThrottle = new LogThrottle(clock);
         this.timers = timers;
         this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes);
         this.joins = new Joins(groups, settings, clock, random, rebalances);
         this.membership = new Membership(groups, rebalances);
-        this.offsets = new Offsets(groups, settings, clock, rebalances, pending);
-        this.retention = new Retention(groups, offsets, settings, timers, maxBatchBytes);
+        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending);
+        this.retention = new Retention(groups, ids, offsets, settings, timers, maxBatchBytes);
+        GroupContext context = new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids);
+        plugins.types().forEach(type -> ids.add(type.apply(context)));
+    }
+
+    /** Returns the groups of a type that {@link GroupPlugins} names. */
+    public <T extends GroupType> T type(Class<T> type) {
+        return ids.types().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Joins a group; answered when the rebalance is over. */
     public Outcome<JoinResult> join(JoinCommand command) {
-        return joins.join(command);
+        GroupType type = ids.typeOf(command.groupId());
+        if (type == null) {
+            return joins.join(command);
+        }
+        if (type.hasMembers(command.groupId()) || !type.commitsOffsets()) {
+            return Outcome.read(JoinResult.failed(command.member().memberId(), ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+        }
+        return joins.join(command).after(type.tombstones(command.groupId()));
     }
 
     /** Asks for an assignment; answered when the leader has made it. */
@@ -99,6 +125,19 @@ public final class GroupMachine implements CoordinatorMachine {
         return Outcome.read(offsets.fetch(groupId, partitions, requireStable));
     }
 
+    /**
+     * Checks that a group's offsets may be fetched.
+     *
+     * @param memberId null, with a negative epoch, if the request names no member
+     * @throws CoordinatorException with the reason if not
+     */
+    public void checkFetch(String groupId, String memberId, int memberEpoch) {
+        ErrorCode error = offsets.mayFetch(groupId, memberId, memberEpoch);
+        if (error != ErrorCode.NONE) {
+            throw new CoordinatorException(error, error.message());
+        }
+    }
+
     /** All committed offsets by topic and partition. */
     public Outcome<SortedMap<String, SortedMap<Integer, CommittedOffset>>> fetchAll(
             String groupId, boolean requireStable) {
@@ -113,30 +152,39 @@ public final class GroupMachine implements CoordinatorMachine {
     /** Deletes a group that has no members, with its offsets. */
     public Outcome<ErrorCode> delete(String groupId) {
         Group group = groups.get(groupId);
+        GroupType type = ids.typeOf(groupId);
+        if (type != null) {
+            return type.hasMembers(groupId)
+                    ? Outcome.read(ErrorCode.NON_EMPTY_GROUP)
+                    : type.delete(groupId).after(group == null ? List.of() : offsets.forgetGroup(group));
+        }
         if (group == null) {
             return Outcome.read(ErrorCode.GROUP_ID_NOT_FOUND);
         }
         if (group.state() != GroupState.EMPTY) {
             return Outcome.read(ErrorCode.NON_EMPTY_GROUP);
         }
-        List<MachineRecord> records = offsets.forgetAll(group);
-        records.add(GroupRecords.groupTombstone(groupId));
-        return Outcome.ofMany(records, ErrorCode.NONE);
+        return Outcome.ofMany(offsets.forgetGroup(group), ErrorCode.NONE);
     }
 
     /** All groups here. */
     public Outcome<List<ListedGroup>> list() {
         List<ListedGroup> all = new ArrayList<>(groups.size());
         for (Group group : groups.values()) {
-            all.add(new ListedGroup(group.id, text(group.protocolType), group.state()));
+            if (ids.typeOf(group.id) == null) {
+                all.add(new ListedGroup(group.id, text(group.protocolType), group.state()));
+            }
+        }
+        for (GroupType type : ids.types()) {
+            type.groupIds().forEach(id -> all.add(new ListedGroup(id, type.name(), type.name(), type.state(id))));
         }
         return Outcome.read(all);
     }
 
-    /** The group, or null if there is none of that name. */
+    /** The classic group, or null if there is none of that name. */
     public Outcome<GroupDescription> describe(String groupId) {
         Group group = groups.get(groupId);
-        return Outcome.read(group == null ? null : describe(group));
+        return Outcome.read(group == null || ids.typeOf(groupId) != null ? null : describe(group));
     }
 
     /**
@@ -146,6 +194,7 @@ public final class GroupMachine implements CoordinatorMachine {
      */
     public Outcome<Void> forgetTopics(Map<String, UUID> topics) {
         retention.forgetTopics(topics);
+        ids.types().forEach(type -> type.topicsDeleted(topics));
         return Outcome.read(null);
     }
 
@@ -176,11 +225,15 @@ public final class GroupMachine implements CoordinatorMachine {
             return;
         }
         try {
-            switch (key.readShort()) {
+            short recordType = key.readShort();
+            switch (recordType) {
                 case GroupRecords.OLD_OFFSET_TYPE, GroupRecords.OFFSET_TYPE ->
                     replayOffset(GroupRecords.readOffsetKey(key), record.value(), producerId);
                 case GroupRecords.GROUP_TYPE -> replayGroup(GroupRecords.readGroupKey(key), record.value());
-                default -> {} // a group protocol that is not here
+                default ->
+                    ids.types().stream()
+                            .filter(type -> type.stores(recordType))
+                            .forEach(type -> type.replay(recordType, key, record.value()));
             }
         } catch (MalformedMessageException | IndexOutOfBoundsException e) {
             logThrottle.log(
@@ -199,6 +252,7 @@ public final class GroupMachine implements CoordinatorMachine {
                 timers.schedule(new ShrinkKey(group.id), 0, () -> shrink(group));
             }
         }
+        ids.types().forEach(GroupType::loaded);
         retention.start();
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
  * read here:
  *
  * <pre>
- * key    type int16 (0 and 1: offset, 2: group; others belong to group protocols we do not have), the key's fields
+ * key    type int16 (0 and 1: offset, 2: group; others belong to a {@link GroupType}), the key's fields
  * value  version int16, the value's fields; null: the offset or the group is forgotten
  * </pre>
  */

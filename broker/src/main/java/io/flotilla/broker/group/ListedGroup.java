@@ -1,4 +1,12 @@
 package io.flotilla.broker.group;
 
-/** A group in a list; the protocol type is empty for a group that never had members. */
-public record ListedGroup(String groupId, String protocolType, GroupState state) {}
+/** A group in a list, with Kafka's names of its type and state. The protocol type is empty for a classic group that never had members. */
+public record ListedGroup(String groupId, String type, String protocolType, String state) {
+    /** The name of the type that uses JoinGroup and SyncGroup. */
+    public static final String CLASSIC = "classic";
+
+    /** Lists a classic group. */
+    public ListedGroup(String groupId, String protocolType, GroupState state) {
+        this(groupId, CLASSIC, protocolType, state.label());
+    }
+}

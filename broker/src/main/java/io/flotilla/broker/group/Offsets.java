@@ -17,6 +17,7 @@ import java.util.UUID;
 /** The offsets that groups commit: kept, found, deleted, forgotten with time. */
 final class Offsets {
     private final Map<String, Group> groups;
+    private final GroupIds ids;
     private final GroupSettings settings;
     private final Clock clock;
     private final Rebalances rebalances;
@@ -24,11 +25,13 @@ final class Offsets {
 
     Offsets(
             Map<String, Group> groups,
+            GroupIds ids,
             GroupSettings settings,
             Clock clock,
             Rebalances rebalances,
             PendingOffsets pending) {
         this.groups = groups;
+        this.ids = ids;
         this.settings = settings;
         this.clock = clock;
         this.rebalances = rebalances;
@@ -38,7 +41,7 @@ final class Offsets {
     /** One error code for each offset, in order. */
     Outcome<List<ErrorCode>> commit(CommitCommand command, boolean transactional) {
         Group group = groups.get(command.groupId());
-        ErrorCode error = transactional ? mayCommitInTransaction(group, command) : mayCommit(group, command);
+        ErrorCode error = checkCommit(group, command, transactional);
         if (error != ErrorCode.NONE) {
             return Outcome.read(Collections.nCopies(command.offsets().size(), error));
         }
@@ -65,6 +68,38 @@ final class Offsets {
         return new Outcome<>(records, results);
     }
 
+    private ErrorCode checkCommit(Group group, CommitCommand command, boolean transactional) {
+        GroupType type = ids.typeOf(command.groupId());
+        if (type == null) {
+            return transactional ? mayCommitInTransaction(group, command) : mayCommit(group, command);
+        }
+        if (!type.commitsOffsets()) {
+            return ErrorCode.GROUP_ID_NOT_FOUND;
+        }
+        boolean unmanaged = command.generation() < 0 && !type.hasMembers(command.groupId());
+        if (unmanaged || (transactional && namesNoMember(command))) {
+            return ErrorCode.NONE;
+        }
+        ErrorCode error = type.checkCommit(command, transactional);
+        // Producers do not know the error of the newer protocols.
+        return transactional && error == ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error;
+    }
+
+    private static boolean namesNoMember(CommitCommand command) {
+        MemberIdentity member = command.member();
+        return command.generation() < 0 && member.memberId().isEmpty() && member.instanceId() == null;
+    }
+
+    ErrorCode mayFetch(String groupId, String memberId, int memberEpoch) {
+        GroupType type = ids.typeOf(groupId);
+        if (type != null && !type.commitsOffsets()) {
+            return ErrorCode.GROUP_ID_NOT_FOUND;
+        }
+        return type == null || (memberId == null && memberEpoch < 0)
+                ? ErrorCode.NONE
+                : type.checkFetch(groupId, memberId == null ? "" : memberId, memberEpoch);
+    }
+
     /** Members commit within their generation; those who only keep offsets here may do so while there are no members. */
     private static ErrorCode mayCommit(Group group, CommitCommand command) {
         if (group == null) {
@@ -89,8 +124,7 @@ final class Offsets {
 
     /** Producers from before KIP-447 name no member and may always commit. A rebalance does not stop a transaction. */
     private static ErrorCode mayCommitInTransaction(Group group, CommitCommand command) {
-        MemberIdentity member = command.member();
-        if (command.generation() < 0 && member.memberId().isEmpty() && member.instanceId() == null) {
+        if (namesNoMember(command)) {
             return ErrorCode.NONE;
         }
         ErrorCode error = mayCommit(group, command);
@@ -135,19 +169,21 @@ final class Offsets {
     /** Deletes offsets of partitions that no member reads. */
     Outcome<EachResult> delete(String groupId, List<TopicPartition> partitions) {
         Group group = groups.get(groupId);
-        ErrorCode error = mayDelete(group);
+        GroupType type = ids.typeOf(groupId);
+        ErrorCode error = type == null ? mayDelete(group) : mayFetch(groupId, null, Group.NO_GENERATION);
         if (error != ErrorCode.NONE) {
             return Outcome.read(EachResult.failed(error));
         }
-        Set<String> subscribed = Subscription.topics(group);
+        boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
+        Set<String> subscribed = type == null ? Subscription.topics(group) : type.subscribedTopics(groupId);
         List<MachineRecord> records = new ArrayList<>();
         List<ErrorCode> results = new ArrayList<>(partitions.size());
         for (TopicPartition each : partitions) {
-            if (!group.members().isEmpty() && (subscribed == null || subscribed.contains(each.topic()))) {
+            if (hasMembers && (subscribed == null || subscribed.contains(each.topic()))) {
                 results.add(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC);
                 continue;
             }
-            if (group.offsets.get(each.topic(), each.partition()) != null
+            if ((group != null && group.offsets.get(each.topic(), each.partition()) != null)
                     || pending.contains(groupId, each.topic(), each.partition())) {
                 records.add(GroupRecords.offsetTombstone(groupId, each.topic(), each.partition()));
             }
@@ -164,8 +200,8 @@ final class Offsets {
         return knowable ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
     }
 
-    /** Tombstones for everything the group has committed. */
-    List<MachineRecord> forgetAll(Group group) {
+    /** Tombstones for everything the group has committed, and for the group. */
+    List<MachineRecord> forgetGroup(Group group) {
         List<MachineRecord> records = new ArrayList<>();
         group.offsets.topics().forEach((topic, partitions) -> partitions
                 .keySet()
@@ -175,6 +211,7 @@ final class Offsets {
                 records.add(GroupRecords.offsetTombstone(group.id, key.topic(), key.partition()));
             }
         }
+        records.add(GroupRecords.groupTombstone(group.id));
         return records;
     }
 
@@ -196,14 +233,23 @@ final class Offsets {
      * or resets offsets, commits to groups that have long been empty.
      */
     List<MachineRecord> forgetExpired(Group group) {
-        List<MachineRecord> records = new ArrayList<>();
+        GroupType type = ids.typeOf(group.id);
+        if (type != null) {
+            return type.hasMembers(group.id)
+                    ? forgetExpired(group, type.subscribedTopics(group.id), Group.NO_TIMESTAMP)
+                    : forgetExpired(group, Set.of(), type.emptySince(group.id));
+        }
         boolean simple = group.protocolType == null;
         boolean empty = group.state() == GroupState.EMPTY;
         Set<String> subscribed = empty ? Set.of() : Subscription.topics(group);
         if (!simple && !empty && (group.state() != GroupState.STABLE || subscribed == null)) {
-            return records;
+            return new ArrayList<>();
         }
-        long emptySince = !simple && empty ? group.stateTimestamp() : Group.NO_TIMESTAMP;
+        return forgetExpired(group, subscribed, !simple && empty ? group.stateTimestamp() : Group.NO_TIMESTAMP);
+    }
+
+    private List<MachineRecord> forgetExpired(Group group, Set<String> subscribed, long emptySince) {
+        List<MachineRecord> records = new ArrayList<>();
         group.offsets.topics().forEach((topic, partitions) -> {
             if (!subscribed.contains(topic)) {
                 partitions.forEach((partition, offset) -> {

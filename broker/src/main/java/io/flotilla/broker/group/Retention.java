@@ -21,6 +21,7 @@ final class Retention {
     private static final int GROUPS_PER_TURN = 1_000;
 
     private final Map<String, Group> groups;
+    private final GroupIds ids;
     private final Offsets offsets;
     private final GroupSettings settings;
     private final Timers timers;
@@ -29,11 +30,13 @@ final class Retention {
 
     Retention(
             Map<String, Group> groups,
+            GroupIds ids,
             Offsets offsets,
             GroupSettings settings,
             Timers timers,
             IntSupplier maxBatchBytes) {
         this.groups = groups;
+        this.ids = ids;
         this.offsets = offsets;
         this.settings = settings;
         this.timers = timers;
@@ -60,14 +63,19 @@ final class Retention {
     private List<MachineRecord> expired(Group group) {
         List<MachineRecord> records = offsets.forgetExpired(group);
         boolean nothingLeft = records.size() == group.offsets.size() && !offsets.hasPending(group);
+        GroupType type = ids.typeOf(group.id);
+        if (type != null && (!type.commitsOffsets() || type.hasMembers(group.id))) {
+            return records;
+        }
         if (nothingLeft && group.state() == GroupState.EMPTY && group.pending.isEmpty()) {
+            records.addAll(type == null ? List.of() : type.tombstones(group.id));
             records.add(GroupRecords.groupTombstone(group.id));
         }
         return records;
     }
 
     private void walk(Function<Group, List<MachineRecord>> forgotten) {
-        step("walk " + walks++, new ArrayDeque<>(groups.keySet()), forgotten);
+        step("walk " + walks++, new ArrayDeque<>(ids.all()), forgotten);
     }
 
     private void step(String key, Deque<String> left, Function<Group, List<MachineRecord>> forgotten) {
@@ -86,6 +94,9 @@ final class Retention {
         long room = maxBatchBytes.getAsInt() - Rebalances.BATCH_OVERHEAD_BYTES;
         for (int i = 0; i < GROUPS_PER_TURN && !left.isEmpty(); i++) {
             Group group = groups.get(left.peek());
+            if (group == null && ids.typeOf(left.peek()) != null) {
+                group = new Group(left.peek()); // It has no offsets.
+            }
             for (MachineRecord record : group == null ? List.<MachineRecord>of() : forgotten.apply(group)) {
                 room -= record.maxSizeInBatch();
                 if (room < 0) {

@@ -149,7 +149,8 @@ final class GroupBed {
         GroupSettings settings = new GroupSettings(6_000, 300_000, maxSize, DELAY_MS, RETENTION_MS, CHECK_MS, 100);
         return new MachineHost<>(
                 "offsets-0",
-                (term, timers, maxBatchBytes) -> new GroupMachine(settings, loop, random(), timers, maxBatchBytes),
+                (term, timers, maxBatchBytes) ->
+                        new GroupMachine(settings, loop, random(), timers, maxBatchBytes, GroupPlugins.NONE),
                 loop);
     }
 

@@ -38,7 +38,14 @@ public final class TestCoordinators {
         GroupSettings settings =
                 new GroupSettings(6_000, 300_000, 100, 0, GroupBed.RETENTION_MS, GroupBed.CHECK_MS, 100);
         groups = new GroupCoordinators(
-                settings, loop, new SystemRandom(), metadata, leaders, liveness, () -> topicRequests++);
+                settings,
+                GroupPlugins.NONE,
+                loop,
+                new SystemRandom(),
+                metadata,
+                leaders,
+                liveness,
+                () -> topicRequests++);
         groups.start();
         metadata.addBroker(1);
         metadata.addBroker(2);

@@ -201,7 +201,7 @@ final class CodecGenerator {
         java.line("Encode.unsignedVarint(out, tags);");
         for (Field field : tagged) {
             java.when(isWritten(field), () -> {
-                java.line("Encode.tag(out, %d, %s);", field.tag(), sizeExpression(field));
+                java.line("Encode.tag(out, %d, %s);", field.tag(), taggedSize(field));
                 writeField(field);
             });
         }
@@ -235,7 +235,7 @@ final class CodecGenerator {
     }
 
     private void addSize(Field field) {
-        if (field.type() instanceof Type.Nested && !field.nullable().isEmpty()) {
+        if (field.isNullableStruct()) {
             java.when(exists(field.nullable()), () -> java.line("size += 1;"));
             java.when(field.reference() + " != null", () -> java.line("size += %s;", sizeExpression(field)));
         } else {
@@ -247,9 +247,13 @@ final class CodecGenerator {
         java.line("size += 1;");
         for (Field field : struct.taggedFields()) {
             java.when(
-                    isWritten(field),
-                    () -> java.line("size += Sizes.tagged(%d, %s);", field.tag(), sizeExpression(field)));
+                    isWritten(field), () -> java.line("size += Sizes.tagged(%d, %s);", field.tag(), taggedSize(field)));
         }
+    }
+
+    /** A nullable struct is tagged only when it is there, and still starts with the byte that says so. */
+    private String taggedSize(Field field) {
+        return (field.isNullableStruct() ? "1 + " : "") + sizeExpression(field);
     }
 
     private String sizeExpression(Field field) {

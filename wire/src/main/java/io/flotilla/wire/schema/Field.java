@@ -33,4 +33,8 @@ public record Field(
         return "null".equals(defaultValue)
                 || (type == Type.Scalar.RECORDS && !nullable.isEmpty() && defaultValue == null);
     }
+
+    boolean isNullableStruct() {
+        return type instanceof Type.Nested && !nullable.isEmpty();
+    }
 }

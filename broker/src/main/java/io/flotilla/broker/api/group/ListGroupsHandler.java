@@ -19,9 +19,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** ListGroups: the groups this broker coordinates. v4 filters by state (KIP-518), v5 by type (KIP-848). */
 public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListGroupsResponse> {
-    /** The only type of group here. */
-    private static final String TYPE = "classic";
-
     private final GroupCoordinators coordinators;
 
     public ListGroupsHandler(GroupCoordinators coordinators) {
@@ -41,8 +38,8 @@ public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListG
             List<ListGroupsResponse.Group> groups = new ArrayList<>();
             for (List<ListedGroup> list : lists) {
                 for (ListedGroup group : list) {
-                    if (passes(TYPE, request.typesFilter())
-                            && passes(group.state().label(), request.statesFilter())
+                    if (passes(group.type(), request.typesFilter())
+                            && passes(group.state(), request.statesFilter())
                             && (seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))) {
                         groups.add(listed(group));
                     }
@@ -67,8 +64,8 @@ public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListG
         return ListGroupsResponse.Group.builder()
                 .groupId(group.groupId())
                 .protocolType(group.protocolType())
-                .groupState(group.state().label())
-                .groupType(TYPE)
+                .groupState(group.state())
+                .groupType(group.type())
                 .build();
     }
 

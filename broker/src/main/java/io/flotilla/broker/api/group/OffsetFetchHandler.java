@@ -4,6 +4,7 @@ import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.group.CommittedOffset;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -111,6 +112,8 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         return fetch(
                         OffsetFetchRequest.Group.builder()
                                 .groupId(group.groupId())
+                                .memberId(group.memberId())
+                                .memberEpoch(group.memberEpoch())
                                 .topics(allowed)
                                 .build(),
                         image,
@@ -139,8 +142,8 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
             }
         }
         return GroupCalls.part(
-                coordinators.read(
-                        group.groupId(), machine -> machine.fetch(group.groupId(), partitions, requireStable)),
+                coordinators.read(group.groupId(), machine -> checked(machine, group)
+                        .fetch(group.groupId(), partitions, requireStable)),
                 offsets -> found(group, image, byId, offsets.iterator()),
                 error -> failed(group, error));
     }
@@ -148,9 +151,15 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     private CompletableFuture<OffsetFetchResponse.Group> fetchAll(
             OffsetFetchRequest.Group group, MetadataImage image, boolean byId, boolean requireStable) {
         return GroupCalls.part(
-                coordinators.read(group.groupId(), machine -> machine.fetchAll(group.groupId(), requireStable)),
+                coordinators.read(
+                        group.groupId(), machine -> checked(machine, group).fetchAll(group.groupId(), requireStable)),
                 all -> everything(group, image, byId, all),
                 error -> failed(group, error));
+    }
+
+    private static GroupMachine checked(GroupMachine machine, OffsetFetchRequest.Group group) {
+        machine.checkFetch(group.groupId(), group.memberId(), group.memberEpoch());
+        return machine;
     }
 
     /** @param offsets of the partitions that could be asked for, in order */

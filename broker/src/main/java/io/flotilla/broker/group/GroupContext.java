@@ -1,0 +1,24 @@
+package io.flotilla.broker.group;
+
+import io.flotilla.broker.coordinator.Timers;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.metadata.MetadataImage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a {@link GroupType} gets from the machine that it is part of.
+ *
+ * @param metadata returns the broker's newest image
+ * @param background runs work that would hold up the event loop; results return through {@link Timers#execute}
+ */
+@NullMarked
+public record GroupContext(
+        Clock clock,
+        RandomSource random,
+        Timers timers,
+        Supplier<MetadataImage> metadata,
+        Executor background,
+        GroupIds ids) {}

@@ -1,0 +1,77 @@
+package io.flotilla.broker.group;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one name space of a machine's group ids. An id belongs to the {@link GroupType} that contains it, and otherwise to the classic
+ * protocol. Offsets always live in the classic {@link Group} of that id, which has no members while another type holds the id. So the
+ * order in which offsets and groups are replayed does not matter, and offsets survive a change of type.
+ */
+@NullMarked
+public final class GroupIds {
+    private final Map<String, Group> classic;
+    private final List<GroupType> types = new ArrayList<>();
+
+    GroupIds(Map<String, Group> classic) {
+        this.classic = classic;
+    }
+
+    /**
+     * Returns the records that free an id for a new group of this type. Changes nothing.
+     *
+     * @throws CoordinatorException GROUP_ID_NOT_FOUND if a group of another type keeps the id
+     */
+    public List<MachineRecord> claim(String groupId, GroupType claimant) {
+        GroupType owner = typeOf(groupId);
+        Group group = classic.get(groupId);
+        if (owner == null && group == null) {
+            return List.of();
+        }
+        if (owner == null && group != null && group.state() == GroupState.EMPTY && claimant.commitsOffsets()) {
+            return List.of(GroupRecords.groupTombstone(groupId));
+        }
+        throw notFound(groupId, claimant.name());
+    }
+
+    /** Returns the refusal for a request that expects a group of the named type under an id that has none. */
+    public CoordinatorException notFound(String groupId, String type) {
+        boolean exists = classic.containsKey(groupId) || typeOf(groupId) != null;
+        return new CoordinatorException(
+                ErrorCode.GROUP_ID_NOT_FOUND,
+                "Group " + groupId + (exists ? " is not a " + type + " group." : " not found."));
+    }
+
+    void add(GroupType type) {
+        types.add(type);
+    }
+
+    List<GroupType> types() {
+        return types;
+    }
+
+    /** Returns null for a classic group and for an unused id. */
+    @Nullable
+    GroupType typeOf(String groupId) {
+        for (GroupType type : types) {
+            if (type.contains(groupId)) {
+                return type;
+            }
+        }
+        return null;
+    }
+
+    Set<String> all() {
+        Set<String> all = new LinkedHashSet<>(classic.keySet());
+        types.forEach(type -> all.addAll(type.groupIds()));
+        return all;
+    }
+}

@@ -1,0 +1,20 @@
+package io.flotilla.broker.group;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The group types beside classic, and what they need from the broker; see {@link GroupContext}.
+ *
+ * @param types each creates its type's part of a new machine
+ */
+@NullMarked
+public record GroupPlugins(
+        Supplier<MetadataImage> metadata, Executor background, List<Function<GroupContext, GroupType>> types) {
+    /** Classic groups only. */
+    public static final GroupPlugins NONE = new GroupPlugins(() -> MetadataImage.EMPTY, Runnable::run, List.of());
+}

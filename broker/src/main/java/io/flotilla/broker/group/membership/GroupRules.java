@@ -1,0 +1,50 @@
+package io.flotilla.broker.group.membership;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.function.Predicate;
+
+/** The decisions in which group types differ. All are functions of their arguments; {@link #assign} may run on any thread. */
+public interface GroupRules<G, M, T extends Comparable<T>> {
+    GroupLimits limits(String groupId, MetadataImage image);
+
+    /**
+     * Returns the group's state with the fields of its main record brought up to date. The group epoch rises if they differ. Called
+     * after the group or the metadata changed.
+     */
+    G refresh(Roster<G, M, T> group, MetadataImage image);
+
+    /** Returns whether this change of a member calls for a new target assignment. */
+    boolean affectsAssignment(M before, M after);
+
+    /** Returns each member's target; a member left out gets nothing. Earlier targets may overlap and name things that are gone. */
+    Map<String, SortedSet<T>> assign(Roster<G, M, T> group, MetadataImage image);
+
+    /** Returns about how many things {@link #assign} will distribute. Large groups are assigned off the event loop. */
+    int assignmentSize(Roster<G, M, T> group, MetadataImage image);
+
+    /** Returns what a member may have at all. It loses the rest without waiting for the next target. */
+    default Predicate<T> eligible(Roster<G, M, T> group, M member, MetadataImage image) {
+        return thing -> true;
+    }
+
+    /** Returns whether a member must confirm that it has given up a thing. If not, it moves to its target at once. */
+    default boolean confirmsRevocation() {
+        return true;
+    }
+
+    /** Returns whether the member must wait for other members to give something up before it gets this thing. */
+    default boolean isBlocked(Roster<G, M, T> group, String memberId, T thing) {
+        return confirmsRevocation() && !group.otherHolders(memberId, thing).isEmpty();
+    }
+
+    /** Returns how long the member may take to confirm a revocation, in milliseconds; 0 for no limit. */
+    default int rebalanceTimeoutMs(M member) {
+        return 0;
+    }
+
+    default int sessionTimeoutMs(M member, GroupLimits limits) {
+        return limits.sessionTimeoutMs();
+    }
+}

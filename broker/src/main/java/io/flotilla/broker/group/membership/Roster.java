@@ -1,0 +1,193 @@
+package io.flotilla.broker.group.membership;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ConsumerGroupTargetAssignmentMetadataValue;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * One group: the newest value of each of its records. Immutable, so commands can draft changes and other threads can read it. It does not
+ * depend on the order of records with different keys, which makes a compacted log replay to the same roster.
+ */
+public final class Roster<G, M, T extends Comparable<T>> {
+    /** The epoch of a group without records and of its empty target. Members need an epoch above 0 before the first assignment. */
+    private static final int INITIAL_EPOCH = 1;
+
+    private final GroupFormat<G, M, T> format;
+    private final String id;
+
+    // Only replay assigns these, to a copy that nobody else has yet.
+    private G state;
+    private @Nullable Integer epoch;
+    private @Nullable ConsumerGroupTargetAssignmentMetadataValue targetEpoch;
+    private PSortedMap<String, M> members = TreePMap.empty();
+    private PSortedMap<String, SortedSet<T>> targets = TreePMap.empty();
+    private PSortedMap<String, Progress<T>> progress = TreePMap.empty();
+    /** The inverse of {@link #progress}. In the middle of a compacted log even an exclusive thing can have several holders. */
+    private PSortedMap<T, PSortedSet<String>> holders = TreePMap.empty();
+
+    Roster(GroupFormat<G, M, T> format, String id) {
+        this.format = format;
+        this.id = id;
+        this.state = format.initialState();
+    }
+
+    private Roster(Roster<G, M, T> original) {
+        this.format = original.format;
+        this.id = original.id;
+        this.state = original.state;
+        this.epoch = original.epoch;
+        this.targetEpoch = original.targetEpoch;
+        this.members = original.members;
+        this.targets = original.targets;
+        this.progress = original.progress;
+        this.holders = original.holders;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public G state() {
+        return state;
+    }
+
+    public int epoch() {
+        return epoch == null ? INITIAL_EPOCH : epoch;
+    }
+
+    /** Returns the group epoch for which the targets were computed. */
+    public int targetEpoch() {
+        return targetEpoch == null ? INITIAL_EPOCH : targetEpoch.assignmentEpoch();
+    }
+
+    /** Returns when the targets were computed, in milliseconds since the epoch; 0 if unknown. */
+    public long targetTimestamp() {
+        return targetEpoch == null ? 0 : targetEpoch.assignmentTimestamp();
+    }
+
+    /** Returns the members by id. */
+    public SortedMap<String, M> members() {
+        return members;
+    }
+
+    /**
+     * Returns a member.
+     *
+     * @throws CoordinatorException UNKNOWN_MEMBER_ID if there is none
+     */
+    public M requireMember(String memberId) {
+        M member = members.get(memberId);
+        if (member == null) {
+            throw new CoordinatorException(
+                    ErrorCode.UNKNOWN_MEMBER_ID, "Member " + memberId + " is not a member of group " + id + ".");
+        }
+        return member;
+    }
+
+    public SortedSet<T> target(String memberId) {
+        return targets.getOrDefault(memberId, Collections.emptySortedSet());
+    }
+
+    public Progress<T> progress(String memberId) {
+        Progress<T> known = progress.get(memberId);
+        return known == null ? Progress.joining() : known;
+    }
+
+    /** Returns the members, apart from this one, that are assigned the thing or still revoking it. */
+    public List<String> otherHolders(String memberId, T thing) {
+        return holders.getOrDefault(thing, TreePSet.empty()).stream()
+                .filter(holder -> !holder.equals(memberId) && members.containsKey(holder))
+                .toList();
+    }
+
+    /** Returns Kafka's name of the state: Empty, Assigning, Reconciling or Stable. */
+    public String phase() {
+        if (members.isEmpty()) {
+            return "Empty";
+        }
+        if (epoch() > targetEpoch()) {
+            return "Assigning";
+        }
+        boolean reconciled =
+                members.keySet().stream().allMatch(member -> progress(member).isReconciledTo(targetEpoch()));
+        return reconciled ? "Stable" : "Reconciling";
+    }
+
+    /** Returns the keys of all records, the main one last. */
+    List<RecordKey> keys() {
+        GroupFormat.Types types = format.types();
+        List<RecordKey> keys = new ArrayList<>();
+        progress.keySet().forEach(member -> keys.add(new RecordKey(types.progress(), id, member)));
+        targets.keySet().forEach(member -> keys.add(new RecordKey(types.target(), id, member)));
+        if (targetEpoch != null) {
+            keys.add(new RecordKey(types.targetEpoch(), id, null));
+        }
+        members.keySet().forEach(member -> keys.add(new RecordKey(types.member(), id, member)));
+        keys.addAll(format.otherKeys(id, state));
+        if (epoch != null) {
+            keys.add(new RecordKey(types.group(), id, null));
+        }
+        return keys;
+    }
+
+    boolean hasRecords() {
+        return epoch != null || !members.isEmpty() || !keys().isEmpty();
+    }
+
+    /** Returns the roster with one record stored, or removed if {@code in} is null. */
+    Roster<G, M, T> replay(RecordKey key, @Nullable ByteBuf in) {
+        GroupFormat.Types types = format.types();
+        short version = in == null ? RecordKey.VERSION : in.readShort();
+        String member = Objects.requireNonNullElse(key.name(), "");
+        Roster<G, M, T> next = new Roster<>(this);
+        if (key.type() == types.group()) {
+            GroupFormat.GroupValue<G> value = in == null ? null : format.readGroup(state, in, version);
+            next.epoch = value == null ? null : value.epoch();
+            next.state = value == null ? state : value.state();
+        } else if (key.type() == types.targetEpoch()) {
+            next.targetEpoch = in == null ? null : ConsumerGroupTargetAssignmentMetadataValue.read(in, version);
+        } else if (key.type() == types.member()) {
+            next.members = in == null ? members.minus(member) : members.plus(member, format.readMember(in, version));
+        } else if (key.type() == types.target()) {
+            next.targets = in == null
+                    ? targets.minus(member)
+                    : targets.plus(member, Collections.unmodifiableSortedSet(format.readTarget(in, version)));
+        } else if (key.type() == types.progress()) {
+            next.progress =
+                    in == null ? progress.minus(member) : progress.plus(member, format.readProgress(in, version));
+            next.moveHoldings(member, progress(member), next.progress(member));
+        } else {
+            next.state = format.replayOther(state, key, in, version);
+        }
+        return next;
+    }
+
+    private void moveHoldings(String member, Progress<T> before, Progress<T> after) {
+        held(before).filter(thing -> !after.holds(thing)).forEach(thing -> {
+            PSortedSet<String> rest =
+                    holders.getOrDefault(thing, TreePSet.empty()).minus(member);
+            holders = rest.isEmpty() ? holders.minus(thing) : holders.plus(thing, rest);
+        });
+        held(after).filter(thing -> !before.holds(thing)).forEach(thing -> {
+            holders = holders.plus(
+                    thing, holders.getOrDefault(thing, TreePSet.empty()).plus(member));
+        });
+    }
+
+    private Stream<T> held(Progress<T> member) {
+        return Stream.concat(member.assigned().keySet().stream(), member.revoking().keySet().stream());
+    }
+}

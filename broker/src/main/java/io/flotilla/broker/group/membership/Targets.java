@@ -1,0 +1,173 @@
+package io.flotilla.broker.group.membership;
+
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.GroupContext;
+import io.flotilla.broker.metadata.MetadataImage;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the epochs and target assignments of one type's groups up to date: small groups within the command, large ones off the loop. */
+final class Targets<G, M, T extends Comparable<T>> {
+    private static final Logger LOG = LoggerFactory.getLogger(Targets.class);
+
+    /** The largest product of members and things that is assigned on the event loop; it takes about a millisecond. */
+    private static final long MAX_INLINE_WORK = 2_000;
+
+    private final GroupContext context;
+    private final GroupRules<G, M, T> rules;
+    private final Function<String, @Nullable Change<G, M, T>> drafts;
+    private final Map<String, Plan> plans = new HashMap<>();
+
+    /** What is known about a group outside the log. Its identity tells a group from a later one with the same id. */
+    private static final class Plan {
+        /** The image against which the group's state was found current, in {@link #checkedEpoch}. */
+        long checkedImage = Long.MIN_VALUE;
+
+        int checkedEpoch;
+        long delayedUntil;
+        boolean computing;
+    }
+
+    /** @param drafts starts a change of a group; returns null if there is no such group */
+    Targets(GroupContext context, GroupRules<G, M, T> rules, Function<String, @Nullable Change<G, M, T>> drafts) {
+        this.context = context;
+        this.rules = rules;
+        this.drafts = drafts;
+    }
+
+    void forget(String groupId) {
+        Plan plan = plans.remove(groupId);
+        if (plan != null) {
+            context.timers().cancel(plan);
+        }
+    }
+
+    boolean isDelayed(String groupId) {
+        Plan plan = plans.get(groupId);
+        return plan != null && context.clock().millis() < plan.delayedUntil;
+    }
+
+    /**
+     * Raises the group epoch if the input of the assignment changed, and computes the targets or arranges for it.
+     *
+     * @param delayMs the least time from now until the next assignment
+     */
+    void advance(Change<G, M, T> change, MetadataImage image, int delayMs) {
+        String groupId = change.group().id();
+        Plan plan = plans.getOrDefault(groupId, new Plan());
+        if (delayMs > 0) {
+            plan.delayedUntil = context.clock().millis() + delayMs;
+        }
+        raiseEpoch(change, plan, image);
+        if (change.group().epoch() > change.group().targetEpoch()) {
+            assign(change, plan, image);
+        }
+        int epoch = change.group().epoch();
+        change.onFinish(() -> {
+            plan.checkedImage = image.offset();
+            plan.checkedEpoch = epoch;
+            plans.put(groupId, plan);
+        });
+    }
+
+    private void raiseEpoch(Change<G, M, T> change, Plan plan, MetadataImage image) {
+        Roster<G, M, T> group = change.group();
+        boolean checked = plan.checkedImage == image.offset() && plan.checkedEpoch == group.epoch();
+        G state = checked && !change.hasWrites() ? group.state() : rules.refresh(group, image);
+        if (change.isAssignmentOutdated() || !state.equals(group.state())) {
+            change.putEpoch(group.epoch() + 1, state);
+        }
+    }
+
+    private void assign(Change<G, M, T> change, Plan plan, MetadataImage image) {
+        Roster<G, M, T> group = change.group();
+        long now = context.clock().millis();
+        if (group.members().isEmpty()) {
+            change.putTargetEpoch(group.epoch(), now);
+            return;
+        }
+        if (plan.computing) {
+            return;
+        }
+        // A timestamp from the future, written by a coordinator with another clock, must not hold up the group.
+        long sinceLast = Math.abs(now - group.targetTimestamp());
+        boolean first = group.members().keySet().stream()
+                .allMatch(member -> group.target(member).isEmpty());
+        long intervalMs = first ? 0 : rules.limits(group.id(), image).assignmentIntervalMs();
+        long waitMs = Math.max(plan.delayedUntil - now, intervalMs - sinceLast);
+        if (waitMs > 0) {
+            change.onFinish(() -> context.timers().schedule(plan, waitMs, () -> resume(group.id())));
+        } else if ((long) group.members().size() * rules.assignmentSize(group, image) <= MAX_INLINE_WORK) {
+            install(change, group.epoch(), rules.assign(group, image));
+        } else {
+            change.onFinish(() -> computeInBackground(group, plan, image));
+        }
+    }
+
+    private Outcome<?> resume(String groupId) {
+        Change<G, M, T> change = drafts.apply(groupId);
+        if (change == null) {
+            return Outcome.read(false);
+        }
+        advance(change, context.metadata().get(), 0);
+        return change.finish(true);
+    }
+
+    private void computeInBackground(Roster<G, M, T> group, Plan plan, MetadataImage image) {
+        plan.computing = true;
+        context.background().execute(() -> {
+            Map<String, SortedSet<T>> targets = compute(group, image);
+            context.timers().execute(() -> computed(group, plan, targets));
+        });
+    }
+
+    private @Nullable Map<String, SortedSet<T>> compute(Roster<G, M, T> group, MetadataImage image) {
+        try {
+            return rules.assign(group, image);
+        } catch (RuntimeException e) {
+            LOG.error("group {}: the assignor failed; the next heartbeat tries again", group.id(), e);
+            return null;
+        }
+    }
+
+    private Outcome<?> computed(Roster<G, M, T> input, Plan plan, @Nullable Map<String, SortedSet<T>> targets) {
+        plan.computing = false;
+        Change<G, M, T> change = drafts.apply(input.id());
+        if (targets == null || change == null || plans.get(input.id()) != plan) {
+            return Outcome.read(false);
+        }
+        Roster<G, M, T> group = change.group();
+        // A static member can change its id within an epoch, and would keep its old target for good.
+        boolean renamed = group.epoch() == input.epoch()
+                && !group.members().keySet().equals(input.members().keySet());
+        if (!renamed && group.targetEpoch() < input.epoch() && input.epoch() <= group.epoch()) {
+            install(change, input.epoch(), targets);
+        }
+        context.timers().schedule(plan, 0, () -> resume(input.id()));
+        // The records may exceed a batch. If only some survive, the epoch is missing and the next coordinator assigns
+        // again.
+        return Outcome.ofMany(change.finish(true).records(), true);
+    }
+
+    private void install(Change<G, M, T> change, int epoch, Map<String, SortedSet<T>> targets) {
+        Roster<G, M, T> group = change.group();
+        for (String member : group.members().keySet()) {
+            SortedSet<T> target = targets.getOrDefault(member, Collections.emptySortedSet());
+            if (!target.equals(group.target(member))) {
+                change.putTarget(member, target);
+            }
+        }
+        change.putTargetEpoch(epoch, context.clock().millis());
+        LOG.info(
+                "group {}: new target assignment for epoch {} with {} members",
+                group.id(),
+                epoch,
+                group.members().size());
+    }
+}
