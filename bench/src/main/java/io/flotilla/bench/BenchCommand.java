@@ -41,7 +41,7 @@ public final class BenchCommand implements ExtraCommand {
             paramLabel = "LIST",
             description =
                     "What to measure, with commas between: all, or produce_1k, produce_100b, latency_1k, consume_1k, end_to_end,"
-                            + " spread_300, lagging_readers, transactions_1, transactions_16, idle_1000, failover (default: ${DEFAULT-VALUE}).")
+                            + " spread_300, lagging_readers, transactions_1, transactions_16, share_8, quota, idle_1000, rebalance_200, failover (default: ${DEFAULT-VALUE}).")
     private String workloads = "all";
 
     @Option(

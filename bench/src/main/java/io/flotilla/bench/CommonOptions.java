@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -20,6 +22,7 @@ import picocli.CommandLine.Spec;
 final class CommonOptions {
     private static final double LEAST_SCALE = 0.01;
     private static final double MOST_SCALE = 10;
+    private static final int MAX_ACLS = 50_000;
     private static final double BYTES_PER_GB = 1e9;
 
     @Spec(Spec.Target.MIXEE)
@@ -47,6 +50,21 @@ final class CommonOptions {
             paramLabel = "OPTIONS",
             description = "What flotilla-other gets in FLOTILLA_OPTS, so that options of the JVM can be compared.")
     private String otherOptions;
+
+    @Option(
+            names = "--other-set",
+            paramLabel = "NAME=VALUE",
+            description = "A property that only flotilla-other gets, to measure what it costs; repeatable.")
+    private Map<String, String> otherProperties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--other-acls",
+            paramLabel = "N",
+            description = "Unrelated ACLs that only flotilla-other gets, 0 to 50000; needs --secure.")
+    private int otherAcls;
+
+    @Option(names = "--secure", description = "Use SASL_SSL with PLAIN, also between brokers, and ACLs.")
+    private boolean secure;
 
     @Option(
             names = "--scale",
@@ -82,6 +100,12 @@ final class CommonOptions {
         heap();
         data();
         other();
+        if (otherAcls < 0 || otherAcls > MAX_ACLS || otherAcls > 0 && !secure) {
+            throw refuse("--other-acls " + otherAcls + ": must be 0 to " + MAX_ACLS + ", and needs --secure");
+        }
+        if (secure && systems(SystemUnderTest.FLOTILLA.option()).stream().anyMatch(SystemUnderTest::isStandIn)) {
+            throw refuse("--secure: the stand-ins speak only plaintext; remove them from --systems");
+        }
         if (noDocs && docs != null) {
             throw refuse("--docs and --no-docs exclude each other");
         }
@@ -145,8 +169,9 @@ final class CommonOptions {
     /** Where the other version of Flotilla is; null if it is this one, or not measured. */
     Path other() {
         boolean wanted = systems(SystemUnderTest.FLOTILLA.option()).contains(SystemUnderTest.FLOTILLA_OTHER);
-        if (wanted != (other != null || otherOptions != null)) {
-            throw refuse("--systems flotilla-other goes together with --other or --other-options");
+        if (wanted != (other != null || otherOptions != null || !otherProperties.isEmpty() || otherAcls > 0)) {
+            throw refuse(
+                    "--systems flotilla-other goes together with --other or --other-options, --other-set or --other-acls");
         }
         if (other != null && !Files.isExecutable(Installation.script(other))) {
             throw refuse("--other " + other + ": must be a directory with a bin/flotilla");
@@ -157,6 +182,25 @@ final class CommonOptions {
     /** For the JVMs of the other version of Flotilla; may be empty. */
     String otherOptions() {
         return otherOptions == null ? "" : otherOptions;
+    }
+
+    /** Lines for the {@code server.properties} of the other version of Flotilla. */
+    String otherProperties() {
+        return otherSettings("%s=%s\n");
+    }
+
+    private String otherSettings(String format) {
+        StringBuilder text = new StringBuilder();
+        otherProperties.forEach((name, value) -> text.append(format.formatted(name, value)));
+        return text.toString();
+    }
+
+    int otherAcls() {
+        return otherAcls;
+    }
+
+    boolean secure() {
+        return secure;
     }
 
     /** The page to write; empty for none. */
@@ -190,7 +234,9 @@ final class CommonOptions {
     String text() {
         String whom = systems == null ? "" : "--systems " + systems + " ";
         String whose = (other == null ? "" : "--other DIR ")
-                + (otherOptions == null ? "" : "--other-options '" + otherOptions + "' ");
-        return whom + whose + "--scale " + scale + " --heap " + heap;
+                + (otherOptions == null ? "" : "--other-options '" + otherOptions + "' ")
+                + otherSettings("--other-set %s=%s ")
+                + (otherAcls == 0 ? "" : "--other-acls " + otherAcls + " ");
+        return whom + whose + (secure ? "--secure " : "") + "--scale " + scale + " --heap " + heap;
     }
 }

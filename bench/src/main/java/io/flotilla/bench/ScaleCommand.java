@@ -47,6 +47,9 @@ public final class ScaleCommand implements Callable<Integer> {
                 .orElseThrow(() -> common.refuse("--axis: there is no '" + axis + "'; there are " + Axis.names()));
         List<Integer> at = points == null ? chosen.points() : points();
         common.check();
+        if (common.secure() && chosen == Axis.CONNECTIONS) {
+            throw common.refuse("--secure: the load of --axis connections speaks only plaintext");
+        }
         if (common.systems(SystemUnderTest.FLOTILLA.option()).stream().anyMatch(SystemUnderTest::isStandIn)) {
             throw common.refuse(
                     "--systems: instant, bare and bare-durable keep nothing that could be restarted, and have no curves");

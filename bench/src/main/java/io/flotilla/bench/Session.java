@@ -6,6 +6,7 @@ import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.Installation;
 import io.flotilla.bench.cluster.OwnProcesses;
 import io.flotilla.bench.cluster.Programs;
+import io.flotilla.bench.cluster.Security;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.report.Machine;
@@ -28,6 +29,8 @@ final class Session implements AutoCloseable {
     private final Programs programs;
     private final String heap;
     private final double scale;
+    private final String otherProperties;
+    private final int otherAcls;
     private final PrintWriter progress;
     private final Machine machine;
 
@@ -41,9 +44,11 @@ final class Session implements AutoCloseable {
         this.installation = Installation.ofThisProgram(options.other(), options.otherOptions());
         this.heap = options.heap();
         this.scale = options.scale();
+        this.otherProperties = options.otherProperties();
+        this.otherAcls = options.otherAcls();
         this.progress = progress;
         this.processes = OwnProcesses.in(options.data());
-        this.programs = new Programs(installation, processes);
+        this.programs = new Programs(installation, processes, Security.create(processes.directory(), options.secure()));
         this.machine = Machine.here(processes.directory(), installation.home());
     }
 
@@ -90,7 +95,11 @@ final class Session implements AutoCloseable {
     /** @param moreProperties as {@link BenchCluster#start} takes them */
     BenchCluster start(SystemUnderTest system, String moreProperties) throws IOException {
         programs.fillMemory();
-        return BenchCluster.start(system, installation, processes, programs, heap, moreProperties);
+        boolean isOther = system == SystemUnderTest.FLOTILLA_OTHER;
+        String properties = moreProperties + (isOther ? otherProperties : "");
+        BenchCluster cluster = BenchCluster.start(system, installation, processes, programs, heap, properties);
+        cluster.createAcls(isOther ? otherAcls : 0);
+        return cluster;
     }
 
     Target target(BenchCluster cluster) {

@@ -9,15 +9,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Three brokers of one system on free ports of 127.0.0.1, with empty disks at first. Closing kills them and deletes their data. */
 public final class BenchCluster implements AutoCloseable {
@@ -27,6 +34,7 @@ public final class BenchCluster implements AutoCloseable {
     private static final int STOP_SECONDS = 60;
     private static final int CALL_SECONDS = 120;
     private static final int POLL_MS = 100;
+    private static final int ACLS_PER_REQUEST = 1_000;
     private static final int LOG_LINES = 5;
 
     private final SystemUnderTest system;
@@ -111,7 +119,9 @@ public final class BenchCluster implements AutoCloseable {
     private void writeProperties(List<Integer> otherPorts, String more) throws IOException {
         for (int id = 1; id <= BROKERS; id++) {
             Path data = directory.resolve("data-" + id);
-            Files.writeString(properties(id), ServerProperties.of(system, id, ports, otherPorts, data) + more);
+            Files.writeString(
+                    properties(id),
+                    programs.security().apply(system, ServerProperties.of(system, id, ports, otherPorts, data)) + more);
         }
     }
 
@@ -143,11 +153,13 @@ public final class BenchCluster implements AutoCloseable {
             builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
             brokers.add(processes.start(builder));
         }
-        admin = Admin.create(Map.of(
+        Properties settings = ClientSettings.read(programs.security().adminFile());
+        settings.putAll(Map.of(
                 "bootstrap.servers", bootstrap(),
                 // Who waits for brokers to start is to notice soon.
                 "reconnect.backoff.max.ms", "100",
                 "default.api.timeout.ms", Integer.toString(CALL_SECONDS * 1_000)));
+        admin = Admin.create(settings);
         awaitServing();
     }
 
@@ -263,6 +275,32 @@ public final class BenchCluster implements AutoCloseable {
         } catch (InterruptedException e) {
             throw interrupted();
         }
+    }
+
+    /** Creates the ACLs that loads need and {@code unrelated} more, if the benchmark is secured. */
+    public void createAcls(int unrelated) {
+        List<AclBinding> acls = programs.security().acls(unrelated);
+        for (int from = 0; from < acls.size(); from += ACLS_PER_REQUEST) {
+            List<AclBinding> some = acls.subList(from, Math.min(acls.size(), from + ACLS_PER_REQUEST));
+            result("creating ACLs", admin.createAcls(some).all());
+        }
+    }
+
+    /** Changes one setting of a group. */
+    public void configureGroup(String group, String name, String value) {
+        AlterConfigOp set = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+        result(
+                "configuring group " + group,
+                admin.incrementalAlterConfigs(Map.of(resource, List.of(set))).all());
+    }
+
+    /** Limits what a client id may produce to each broker. */
+    public void setProduceQuota(String clientId, double bytesPerSecond) {
+        ClientQuotaAlteration quota = new ClientQuotaAlteration(
+                new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, clientId)),
+                List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytesPerSecond)));
+        result("setting a quota", admin.alterClientQuotas(List.of(quota)).all());
     }
 
     public boolean hasTopic(String topic) {

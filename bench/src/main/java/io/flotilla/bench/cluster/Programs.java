@@ -24,11 +24,22 @@ public final class Programs {
 
     private final Installation installation;
     private final OwnProcesses processes;
+    private final Security security;
     private final AtomicInteger runs = new AtomicInteger();
 
-    public Programs(Installation installation, OwnProcesses processes) {
+    public Programs(Installation installation, OwnProcesses processes, Security security) {
+        this.security = security;
         this.installation = installation;
         this.processes = processes;
+    }
+
+    Security security() {
+        return security;
+    }
+
+    /** The file of client properties that Kafka's tools take as {@code --command-config}. */
+    public Path clientConfig() {
+        return security.loadFile();
     }
 
     /** Runs a class of Apache Kafka's with Kafka's own libraries and returns what it printed. */
@@ -47,6 +58,7 @@ public final class Programs {
                 installation.java().toString(),
                 "-Xmx512m",
                 "-Dflotilla.log.level=ERROR",
+                "-D" + ClientSettings.FILE_PROPERTY + "=" + clientConfig(),
                 "-cp",
                 System.getProperty("java.class.path"),
                 type.getName()));

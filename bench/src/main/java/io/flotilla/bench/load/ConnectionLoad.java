@@ -1,6 +1,7 @@
 package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.bench.cluster.ClientSettings;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.record.RecordBatchBuilder;
@@ -61,7 +62,7 @@ public final class ConnectionLoad {
     }
 
     private static List<Node> leaders(String bootstrap, String topic) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+        try (Admin admin = Admin.create(ClientSettings.of(bootstrap, Map.of()))) {
             return admin
                     .describeTopics(List.of(topic))
                     .allTopicNames()

@@ -1,12 +1,14 @@
 package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.bench.cluster.ClientSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,13 +59,14 @@ public final class FailoverLoad {
     }
 
     private void send(int seconds, long pid, int killAfterSeconds) throws Exception {
-        Map<String, Object> config = Map.of(
-                "bootstrap.servers", bootstrap,
-                "acks", "all",
-                "enable.idempotence", "true",
-                "linger.ms", "2",
-                "request.timeout.ms", "5000",
-                "delivery.timeout.ms", "60000");
+        Properties config = ClientSettings.of(
+                bootstrap,
+                Map.of(
+                        "acks", "all",
+                        "enable.idempotence", "true",
+                        "linger.ms", "2",
+                        "request.timeout.ms", "5000",
+                        "delivery.timeout.ms", "60000"));
         byte[] value = new byte[RECORD_BYTES];
         try (KafkaProducer<Long, byte[]> producer =
                 new KafkaProducer<>(config, new LongSerializer(), new ByteArraySerializer())) {
@@ -125,7 +128,7 @@ public final class FailoverLoad {
 
     /** How often each record is stored, by its id. */
     private Map<Long, Integer> readBack() throws IOException {
-        Map<String, Object> config = Map.of("bootstrap.servers", bootstrap);
+        Properties config = ClientSettings.of(bootstrap, Map.of());
         Map<Long, Integer> stored = new HashMap<>();
         try (KafkaConsumer<Long, byte[]> consumer =
                 new KafkaConsumer<>(config, new LongDeserializer(), new ByteArrayDeserializer())) {

@@ -1,7 +1,9 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.bench.cluster.ClientSettings;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,8 +21,8 @@ final class PacedProducer implements AutoCloseable {
     private final byte[] value;
 
     PacedProducer(String bootstrap, String topic, int recordBytes, int lingerMs) {
-        Map<String, Object> config =
-                Map.of("bootstrap.servers", bootstrap, "acks", "all", "linger.ms", lingerMs, "batch.size", BATCH_BYTES);
+        Properties config =
+                ClientSettings.of(bootstrap, Map.of("acks", "all", "linger.ms", lingerMs, "batch.size", BATCH_BYTES));
         this.producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         this.topic = topic;
         this.value = new byte[recordBytes];

@@ -107,11 +107,17 @@ public final class PerfTools {
 
     /** Produces so many records with acks=all. */
     public Produced produce(String topic, long records, Sending sending) throws IOException {
+        return produce(topic, records, sending, "perf-producer-client");
+    }
+
+    Produced produce(String topic, long records, Sending sending, String clientId) throws IOException {
         return Produced.parse(programs.kafkaTool(
                 TOOLS + "ProducerPerformance",
                 TIMEOUT_SECONDS,
                 "--bootstrap-server",
                 bootstrap,
+                "--command-config",
+                programs.clientConfig(),
                 "--topic",
                 topic,
                 "--num-records",
@@ -122,6 +128,7 @@ public final class PerfTools {
                 sending.recordsPerSecond(),
                 "--command-property",
                 "acks=all",
+                "client.id=" + clientId,
                 "linger.ms=" + sending.lingerMs(),
                 "batch.size=" + sending.batchBytes()));
     }
@@ -133,6 +140,8 @@ public final class PerfTools {
                 TIMEOUT_SECONDS,
                 "--bootstrap-server",
                 bootstrap,
+                "--command-config",
+                programs.clientConfig(),
                 "--topic",
                 topic,
                 "--num-records",
@@ -146,6 +155,8 @@ public final class PerfTools {
                 TIMEOUT_SECONDS,
                 "--bootstrap-server",
                 bootstrap,
+                "--command-config",
+                programs.clientConfig(),
                 "--topic",
                 topic,
                 "--num-records",

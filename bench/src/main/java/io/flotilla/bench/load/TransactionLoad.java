@@ -1,10 +1,12 @@
 package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.bench.cluster.ClientSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -38,8 +40,7 @@ public final class TransactionLoad {
         ExecutorService threads = Executors.newFixedThreadPool(count);
         try {
             for (int i = 0; i < count; i++) {
-                Map<String, Object> settings =
-                        Map.of("bootstrap.servers", arguments[0], "transactional.id", topic + "-" + i);
+                Properties settings = ClientSettings.of(arguments[0], Map.of("transactional.id", topic + "-" + i));
                 producers.add(new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
                 producers.get(i).initTransactions();
             }

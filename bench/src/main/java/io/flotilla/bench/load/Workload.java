@@ -81,6 +81,16 @@ public enum Workload {
             "the same from 16 producers",
             Transactions.METRICS,
             target -> Transactions.measure(target, 16)),
+    SHARE_8(
+            "share_8",
+            "8 share consumers drain records of 1 KB from 2 partitions",
+            Groups.SHARE_METRICS,
+            Groups::share),
+    QUOTA(
+            "quota",
+            "a producer sends as fast as its quota of 5 MB/s allows, beside one with 500 records/s",
+            Throttled.METRICS,
+            Throttled::measure),
     IDLE_1000(
             "idle_1000",
             "1,000 partitions created and left alone",
@@ -90,6 +100,11 @@ public enum Workload {
                     Metric.less("cpu_pct_per_broker", "% of a core", 0.4, Double.NaN),
                     Metric.less("rss_mb_per_broker", "MiB", 0.6, Double.NaN)),
             Idle::measure),
+    REBALANCE_200(
+            "rebalance_200",
+            "the 200th member joins a consumer group over 2,000 partitions",
+            Groups.REBALANCE_METRICS,
+            Groups::rebalance),
     FAILOVER(
             "failover",
             "kill -9 of a broker under 1,000 records/s over 50 partitions, idempotent producer; then everything is read back",
@@ -143,7 +158,7 @@ public enum Workload {
     public double mostGb(double scale) {
         return switch (this) {
             case PRODUCE_1K -> 7 * scale;
-            case PRODUCE_100B -> 3 * scale;
+            case PRODUCE_100B, SHARE_8 -> 3 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
             case TRANSACTIONS_16 -> 4 * Math.min(1, 2 * scale);
             default -> 0;
