@@ -33,6 +33,7 @@ import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaMetrics;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.request.ControllerClient;
@@ -128,7 +129,8 @@ final class BrokerParts {
                 environment.clock(),
                 environment.allocator(),
                 peers,
-                leaders);
+                leaders,
+                new ReplicaMetrics(metrics));
         this.loop = shards.loopOf(PartitionId.METADATA);
         this.metadata = new MetadataFollower(loop);
         this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);

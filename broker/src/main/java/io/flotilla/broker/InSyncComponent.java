@@ -3,8 +3,6 @@ package io.flotilla.broker;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.CatchUp;
-import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.replica.Replica;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,13 +32,6 @@ final class InSyncComponent implements Component {
                 parts.view(),
                 parts.environment().clock());
         this.poll = PeriodicTask.everyAsync(parts.metadataLoop(), POLL_MS, this::check);
-        parts.metrics()
-                .gauge(
-                        "flotilla_partitions_under_replicated",
-                        "Partitions led by this broker that have a replica out of sync")
-                .follow(() -> parts.replicas().all().stream()
-                        .filter(this::isUnderReplicated)
-                        .count());
     }
 
     @Override
@@ -74,15 +65,6 @@ final class InSyncComponent implements Component {
             problem = null;
             poll.stop();
         }
-    }
-
-    private boolean isUnderReplicated(Replica replica) {
-        TopicInfo topic = parts.view().image().topic(replica.id().topicId());
-        int partition = replica.id().partition();
-        return replica.isLeading()
-                && topic != null
-                && parts.view().partition(topic, partition).inSync().size()
-                        < topic.assignments().get(partition).origin().size();
     }
 
     @Override

@@ -62,6 +62,10 @@ final class SimBroker {
         return host(id);
     }
 
+    Metrics metrics() {
+        return metrics;
+    }
+
     SimDisk disk() {
         return disk;
     }

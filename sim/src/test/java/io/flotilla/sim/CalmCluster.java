@@ -25,7 +25,6 @@ final class CalmCluster {
     final SimNetwork network = new SimNetwork(world);
     private final SimClient client = new SimClient("client", "10.0.1.1", world, network);
     private final SimClient operator = new SimClient("operator", "10.0.1.2", world, network);
-    private final Metrics metrics = new Metrics();
     private final List<SimBroker> brokers = new ArrayList<>();
 
     private final Map<String, String> overrides;
@@ -87,7 +86,7 @@ final class CalmCluster {
                 "controlled.shutdown.timeout.ms",
                 "60000"));
         properties.putAll(overrides);
-        return new SimBroker(id, world, network, metrics, 1, properties, variant);
+        return new SimBroker(id, world, network, new Metrics(), 1, properties, variant);
     }
 
     SimBroker broker(int id) {

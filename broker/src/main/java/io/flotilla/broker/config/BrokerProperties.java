@@ -332,6 +332,7 @@ public final class BrokerProperties {
                             SOCKET_SEND_BUFFER,
                             SOCKET_RECEIVE_BUFFER)),
             new Section("Quotas", QuotaProperties.ALL),
+            new Section("Metrics", MetricsProperties.ALL),
             new Section(
                     "Consumer groups and producers",
                     List.of(

@@ -9,14 +9,21 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shows metrics and health over HTTP: {@code /metrics} in the Prometheus text format, {@code /health/live} which answers as
  * long as the process does, and {@code /health/ready} with status 503 and one line per reason until the broker is ready.
  */
 public final class MetricsServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
+    private static final long REFRESH_WAIT_MS = 50;
 
     private final NettyHttpServer server;
 
@@ -53,9 +60,20 @@ public final class MetricsServer implements AutoCloseable {
     }
 
     private static Page metricsPage(Metrics metrics) throws IOException {
+        refresh(metrics);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         metrics.write(out);
         return new Page(OK, PrometheusTextFormatWriter.CONTENT_TYPE, out.toByteArray());
+    }
+
+    private static void refresh(Metrics metrics) {
+        try {
+            metrics.refresh().get(REFRESH_WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.debug("This scrape reports the previous measurements", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static Page readyPage(Health health) {

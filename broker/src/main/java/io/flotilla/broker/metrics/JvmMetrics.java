@@ -1,22 +1,38 @@
 package io.flotilla.broker.metrics;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
+import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.util.function.LongSupplier;
 
-/** What is worth knowing of the process itself, under the names other Prometheus clients use for it. */
+/** The JVM and the process: Prometheus' standard metrics, and a few under names of our own. */
 final class JvmMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
 
     private JvmMetrics() {}
 
     static void register(PrometheusRegistry registry) {
+        // One by one: the complete set keeps the registry forever and adds a listener to every garbage collection.
+        JvmBufferPoolMetrics.builder().register(registry);
+        JvmGarbageCollectorMetrics.builder().register(registry);
+        JvmMemoryMetrics.builder().register(registry);
+        JvmRuntimeInfoMetric.builder().register(registry);
+        JvmThreadsMetrics.builder().register(registry);
+        ProcessMetrics.builder().register(registry);
+        ownNames(registry);
+    }
+
+    private static void ownNames(PrometheusRegistry registry) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         gauge(registry, "jvm_heap_used_bytes", "Heap in use", () -> memory.getHeapMemoryUsage()
                 .getUsed());
@@ -29,10 +45,6 @@ final class JvmMetrics {
                 () -> PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory());
         gauge(registry, "jvm_threads", "Threads", () -> ManagementFactory.getThreadMXBean()
                 .getThreadCount());
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            gauge(registry, "process_open_fds", "Open file descriptors", system::getOpenFileDescriptorCount);
-            gauge(registry, "process_max_fds", "Most open file descriptors", system::getMaxFileDescriptorCount);
-        }
         collections(registry);
     }
 

@@ -1,13 +1,17 @@
 package io.flotilla.broker.metrics;
 
+import io.flotilla.wire.frame.ErrorCode;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -28,12 +32,15 @@ public final class Metrics {
     private final PrometheusTextFormatWriter writer =
             PrometheusTextFormatWriter.builder().build();
 
-    private final Histogram requestSeconds = Histogram.builder()
-            .name("flotilla_request_seconds")
-            .help("Time from a request's arrival to its response being ready, by API")
-            .labelNames("api")
-            .classicOnly()
-            .classicUpperBounds(SECONDS)
+    private volatile LimitedSeries series = LimitedSeries.NONE;
+
+    private final Histogram requestSeconds =
+            histogram("flotilla_request_seconds", "Time from a request's arrival to its response being ready, by API", "api");
+    private final Histogram syncSeconds = histogram("flotilla_log_sync_seconds", "Duration of fdatasync, by log directory", "directory");
+    private final io.prometheus.metrics.core.metrics.Counter responseErrors = io.prometheus.metrics.core.metrics.Counter.builder()
+            .name("flotilla_response_errors")
+            .help("Error codes in responses, by API and error")
+            .labelNames("api", "error")
             .withoutExemplars()
             .register(registry);
     private final io.prometheus.metrics.core.metrics.Counter requestErrors =
@@ -42,6 +49,9 @@ public final class Metrics {
             byApi("flotilla_request_bytes", "Bytes received in requests, by API");
     private final io.prometheus.metrics.core.metrics.Counter responseBytes =
             byApi("flotilla_response_bytes", "Bytes sent in responses, by API");
+
+    /** Time from a leader's append of a batch to its commit. */
+    public final Timing commits = new Timing(histogram("flotilla_commit_seconds", "Time from a leader's append of a batch to its commit"));
 
     /** Bytes of requests that are kept in memory until they are answered. */
     public final Gauge requestBytesInFlight =
@@ -121,6 +131,7 @@ public final class Metrics {
 
     public Metrics() {
         JvmMetrics.register(registry);
+        registry.register((MultiCollector) () -> series.collect());
     }
 
     /** The handles for one API, by its name in the protocol's documentation. */
@@ -129,7 +140,23 @@ public final class Metrics {
                 new Timing(requestSeconds.labelValues(name)),
                 new Counter(requestErrors.labelValues(name)),
                 new Counter(requestBytes.labelValues(name)),
-                new Counter(responseBytes.labelValues(name)));
+                new Counter(responseBytes.labelValues(name)),
+                code -> responseErrors.labelValues(name, ErrorCode.of((short) code).name()).inc());
+    }
+
+    /** The durations of fdatasync in one log directory. */
+    public Timing syncs(String directory) {
+        return new Timing(syncSeconds.labelValues(directory));
+    }
+
+    /** Sets the sources of series that come and go. A scrape has at most {@code limit} of them; earlier sources go first. */
+    public void series(List<SeriesSource> sources, int limit) {
+        series = new LimitedSeries(sources, limit);
+    }
+
+    /** Starts the measurements that a scrape cannot make itself, and completes when they are done. */
+    public CompletableFuture<Void> refresh() {
+        return series.refresh();
     }
 
     /** Writes the current values in the Prometheus text format. */
@@ -139,6 +166,17 @@ public final class Metrics {
 
     MetricSnapshots snapshots() {
         return registry.scrape();
+    }
+
+    private Histogram histogram(String name, String help, String... labels) {
+        return Histogram.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labels)
+                .classicOnly()
+                .classicUpperBounds(SECONDS)
+                .withoutExemplars()
+                .register(registry);
     }
 
     private io.prometheus.metrics.core.metrics.Counter byApi(String name, String help) {

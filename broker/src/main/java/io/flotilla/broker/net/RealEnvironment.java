@@ -28,13 +28,14 @@ public final class RealEnvironment implements AutoCloseable {
                 NetworkLimits.DEFAULT.backlog(),
                 config.get(BrokerProperties.SOCKET_SEND_BUFFER),
                 config.get(BrokerProperties.SOCKET_RECEIVE_BUFFER));
+        SystemClock clock = new SystemClock();
         return new RealEnvironment(
                 scheduler,
                 new Environment(
-                        new SystemClock(),
+clock,
                         scheduler,
                         new NettyNetwork(scheduler, limits, metrics),
-                        files,
+new TimedSyncs(files, config.logDirs(), clock, metrics),
                         new SystemRandom()));
     }
 

@@ -114,6 +114,9 @@ final class Appender {
         if (commits.isEmpty()) {
             backlog.progressed();
         }
+        if (!view.isControl()) {
+            replica.traffic().produced(view.sizeInBytes(), offsets);
+        }
         propose(EntryKind.RECORDS, new Promise(offsets, appendTime, patient), batch, deadlineNanos, done);
     }
 
@@ -232,9 +235,11 @@ final class Appender {
             done.accept(succeeded(lastIndex, promise));
             return;
         }
+        long appendedNanos = shard.clock().nanoTime();
         commits.await(lastIndex, deadlineNanos, new Waiters.Wait() {
             @Override
             protected void reached() {
+                shard.metrics().commits.observe(Math.max(0, backlog.progressNanos() - appendedNanos));
                 done.accept(succeeded(lastIndex, promise));
             }
 

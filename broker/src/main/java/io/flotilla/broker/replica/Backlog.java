@@ -85,6 +85,11 @@ final class Backlog {
         progressNanos = shard.clock().nanoTime();
     }
 
+    /** The time of the last {@link #progressed}, which precedes every commit on a leader. */
+    long progressNanos() {
+        return progressNanos;
+    }
+
     /** Meaningful only while batches wait, here or for their commit. */
     boolean isStalled() {
         return shard.clock().nanoTime() - progressNanos >= TimeUnit.SECONDS.toNanos(STALL_SECONDS);

@@ -110,6 +110,7 @@ public final class Replica extends ReplicaView {
         reconciler.start(startedGroup);
         storage = startedStorage;
         term = group.core().term();
+        sizeBytes = log.sizeInBytes();
         listeners.addAll(startListeners);
         long firstIndex = log.firstIndex();
         log.start(shard.loop(), new DiskEvents());
@@ -322,6 +323,7 @@ public final class Replica extends ReplicaView {
     /** Runs the log's periodic work; called every few seconds. */
     void tick(long nowMs) {
         log.tick(nowMs);
+        sizeBytes = log.sizeInBytes();
         deletion.rollExpired(nowMs);
     }
 
@@ -463,6 +465,9 @@ public final class Replica extends ReplicaView {
         public void roleChanged(Role newRole, int leader, int newTerm) {
             boolean lost = role == Role.LEADER && (newRole != Role.LEADER || newTerm != term);
             boolean anotherTerm = newTerm != term;
+            if (newRole == Role.LEADER && (role != Role.LEADER || anotherTerm)) {
+                shard.metrics().elections.increment();
+            }
             role = newRole;
             term = newTerm;
             leaderId = leader;

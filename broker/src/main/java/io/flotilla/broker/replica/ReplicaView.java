@@ -19,6 +19,7 @@ public abstract class ReplicaView implements LedPartition {
     final String name;
     final LogDirectory directory;
     private final Shard shard;
+    private final TopicTraffic traffic;
 
     volatile TopicConfig config;
     volatile BatchLimits limits;
@@ -34,6 +35,7 @@ public abstract class ReplicaView implements LedPartition {
     volatile int openTransactions;
     volatile long oldestTransactionMs = Long.MAX_VALUE;
     volatile long logStartOffset;
+    volatile long sizeBytes;
     /** Why the replica has stopped, or null. */
     volatile String failure;
 
@@ -46,6 +48,7 @@ public abstract class ReplicaView implements LedPartition {
         this.id = id;
         this.name = name;
         this.shard = shard;
+        this.traffic = shard.metrics().traffic(id.topicId());
         this.directory = directory;
     }
 
@@ -135,6 +138,16 @@ public abstract class ReplicaView implements LedPartition {
     @Override
     public final long logStartOffset() {
         return logStartOffset;
+    }
+
+    /** The size of its segments, as of a few seconds ago. */
+    public final long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** The counters that it shares with its topic's other replicas on this broker. */
+    public final TopicTraffic traffic() {
+        return traffic;
     }
 
     /** What the topic asks of a batch. */

@@ -37,6 +37,7 @@ public final class Shard {
     private final EventLoop loop;
     private final Clock clock;
     private final ByteBufAllocator allocator;
+    private final ReplicaMetrics metrics;
     private final GroupHost host;
     private final LeaderSink leaders;
     private final LogThrottle logThrottle;
@@ -76,10 +77,12 @@ public final class Shard {
             PeerTransport transport,
             LeaderSink leaders,
             long mostProducers,
+            ReplicaMetrics metrics,
             IntConsumer lost) {
         this.loop = loop;
         this.clock = clock;
         this.allocator = allocator;
+        this.metrics = metrics;
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
         this.producerLimit = new ProducerLimit(mostProducers, logThrottle);
@@ -108,6 +111,10 @@ public final class Shard {
 
     public EventLoop loop() {
         return loop;
+    }
+
+    ReplicaMetrics metrics() {
+        return metrics;
     }
 
     Clock clock() {

@@ -48,6 +48,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final Map<Integer, Long> incarnations = new ConcurrentHashMap<>();
     private final LeaderAnnouncer announcer;
     private final LogThrottle logThrottle;
+    private final ReplicaMetrics metrics;
     private long lastBeatMs;
 
     /** The links as groups see them. */
@@ -78,7 +79,9 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
             Clock clock,
             ByteBufAllocator allocator,
             Peers peers,
-            Leaders leaders) {
+            Leaders leaders,
+            ReplicaMetrics metrics) {
+        this.metrics = metrics;
         this.nodeId = nodeId;
         this.clock = clock;
         this.logThrottle = new LogThrottle(clock);
@@ -100,8 +103,13 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     transport,
                     announcer,
                     mostProducers,
+                    metrics,
                     this::framesLost));
         }
+    }
+
+    public ReplicaMetrics metrics() {
+        return metrics;
     }
 
     /** Begins to beat and to listen. */

@@ -2,11 +2,16 @@ package io.flotilla.broker.request;
 
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
+import io.flotilla.wire.message.MalformedMessageException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One request that is being answered, and then its answer, waiting for the answers to earlier requests. */
 final class Exchange {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
     private final Route route;
     private final short version;
     private final int correlationId;
@@ -85,12 +90,23 @@ final class Exchange {
     ByteBuf encode(ByteBufAllocator allocator) {
         ByteBuf response = null;
         if (reply instanceof Reply.Message answer) {
+            route.metrics().countErrors(answer.message());
             response = FrameEncoder.response(allocator, answer.message(), version, correlationId);
         } else if (reply instanceof Reply.Encoded answer) {
+            countErrors(answer.body());
             response = FrameEncoder.response(allocator, route.api(), answer.body(), version, correlationId);
         }
         route.metrics()
                 .answered(answeredNanos - arrivedNanos, frameBytes, response == null ? 0 : response.readableBytes());
         return response;
+    }
+
+    /** Decodes what the metadata leader answered, which only administrative requests need. */
+    private void countErrors(ByteBuf body) {
+        try {
+            route.metrics().countErrors(route.api().readResponse(body.duplicate(), version));
+        } catch (MalformedMessageException e) {
+            LOG.debug("Cannot count the errors in a forwarded {} response", route.api().title(), e);
+        }
     }
 }

@@ -212,10 +212,10 @@ public final class TestBroker {
         long incarnation = random.nextLong();
         Peers peers = links.join(id, incarnation);
         leaders = new Leaders();
-        shards = new Shards(
-                id, incarnation, HEARTBEAT_MS, TIMEOUT_MS, new OneLoop(loop, disk), loop, memory, peers, leaders);
-        peers.listen(shards);
         Metrics metrics = new Metrics();
+        shards = new Shards(
+                id, incarnation, HEARTBEAT_MS, TIMEOUT_MS, new OneLoop(loop, disk), loop, memory, peers, leaders, new ReplicaMetrics(metrics));
+        peers.listen(shards);
         copies = new PeerCopies(id, peers, () -> List.of(1, 2, 3), metrics.damageFound, metrics.damageRepaired);
         ReplicaOpener opener = new ReplicaOpener(id, 0, shards, environment, assignments, copies, rules);
         SortedMap<String, String> nothing = Collections.emptySortedMap();

@@ -267,6 +267,7 @@ class DispatcherTest extends DispatcherFixture {
                         "flotilla_request_seconds_count{api=\"Heartbeat\"} 2",
                         "flotilla_request_seconds_sum{api=\"Heartbeat\"} 0.006",
                         "flotilla_request_errors_total{api=\"Heartbeat\"} 1.0",
+                        "flotilla_response_errors_total{api=\"Heartbeat\",error=\"UNKNOWN_MEMBER_ID\"} 1.0",
                         "flotilla_response_bytes_total{api=\"Heartbeat\"} 24.0",
                         "flotilla_request_in_flight_bytes 0.0");
     }

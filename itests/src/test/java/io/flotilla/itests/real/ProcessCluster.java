@@ -143,6 +143,11 @@ public final class ProcessCluster implements AutoCloseable {
         return brokers.stream().map(broker -> broker.metric(name)).toList();
     }
 
+    /** A broker's metrics page. */
+    public String scrape(int id) {
+        return broker(id).scrape();
+    }
+
     /**
      * Fails if a broker lost a buffer or logged an error. Lost buffers show once they have been collected and others are
      * allocated, so the brokers are made to collect their garbage first, where this JVM comes with the tool for that.

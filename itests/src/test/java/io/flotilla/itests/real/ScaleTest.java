@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -23,6 +29,7 @@ final class ScaleTest {
     private static final int PARTITIONS = Integer.getInteger("flotilla.scale", 2000);
     private static final String TOPIC = "scale";
     private static final int IDLE_SECONDS = 30;
+    private static final int SCRAPES = 8;
 
     /** Clock ticks per second in /proc, on every Linux that counts. */
     private static final double TICKS_PER_SECOND = 100;
@@ -38,6 +45,7 @@ final class ScaleTest {
                 report("all of %d partitions led after creation", begin);
                 TimeUnit.SECONDS.sleep(IDLE_SECONDS);
                 System.out.printf("idle CPU of each broker, %% of a core: %s%n", idleCpu(cluster, List.of(1, 2, 3)));
+                reportScrapes(cluster, clients, admin);
 
                 begin = System.nanoTime();
                 cluster.stop(3);
@@ -54,6 +62,31 @@ final class ScaleTest {
                         "idle CPU while a broker is down, %% of a core: %s%n", idleCpu(cluster, List.of(2, 3)));
             }
             cluster.assertLogsClean();
+        }
+    }
+
+    /** With a group that lags in every partition. The first scrapes run cold code. */
+    private static void reportScrapes(ProcessCluster cluster, Clients clients, Admin admin) throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                producer.send(new ProducerRecord<>(TOPIC, partition, null, "unread"), (sent, failure) -> {});
+                offsets.put(new TopicPartition(TOPIC, partition), new OffsetAndMetadata(0));
+            }
+        }
+        Clients.get(admin.alterConsumerGroupOffsets("scale", offsets).all());
+        for (int broker = 1; broker <= cluster.brokers(); broker++) {
+            List<Long> millis = new ArrayList<>();
+            String page = "";
+            for (int i = 0; i < SCRAPES; i++) {
+                TimeUnit.SECONDS.sleep(1);
+                long begin = System.nanoTime();
+                page = cluster.scrape(broker);
+                millis.add(Duration.ofNanos(System.nanoTime() - begin).toMillis());
+            }
+            System.out.printf(
+                    "scrapes of broker %d, %d lines%s, ms: %s%n",
+                    broker, page.lines().count(), page.contains("group=\"scale\"") ? ", with the lag" : "", millis);
         }
     }
 

@@ -53,6 +53,7 @@ import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
+import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MetadataBegunRequest;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.OffsetCommitRequest;
@@ -168,6 +169,7 @@ public enum ApiKey {
     FORCE_REPLICA(ForceReplicaRequest.API),
     READ_COMMITTED(ReadCommittedRequest.API),
     RANGE_CHECKSUM(RangeChecksumRequest.API),
+    MEASURE_LAG(MeasureLagRequest.API),
     TRANSACTION_OUTCOMES(TransactionOutcomesRequest.API),
     SET_BROKER_STATE(SetBrokerStateRequest.API),
     DESCRIBE_BALANCE(DescribeBalanceRequest.API),

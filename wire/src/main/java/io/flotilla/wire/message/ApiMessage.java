@@ -1,5 +1,7 @@
 package io.flotilla.wire.message;
 
+import java.util.function.IntConsumer;
+
 /** A request or a response. */
 public interface ApiMessage extends Message {
     /** The number of the API it belongs to. */
@@ -14,4 +16,7 @@ public interface ApiMessage extends Message {
     default ApiMessage withThrottleTimeMs(int throttleTimeMs) {
         return this;
     }
+
+    /** Passes each error code of a response to the action, those of its topics and partitions included, but not NONE. */
+    default void forEachError(IntConsumer action) {}
 }

@@ -81,6 +81,9 @@ final class RecordGenerator {
             throttleTime(struct);
         }
         new CodecGenerator(definition, struct, java).generate();
+        if (definition.kind() == Kind.RESPONSE) {
+            ErrorWalkGenerator.generate(struct, top, java);
+        }
         equality(struct);
         builder(struct);
         if (top) {

@@ -343,6 +343,7 @@ final class FetchPart {
                 reset();
                 answer.records(records);
             }
+            found.replica().traffic().fetched(records.readableBytes());
             answer.highWatermark(committed)
                     .lastStableOffset(stable)
                     .abortedTransactions(aborted)

@@ -1,0 +1,41 @@
+package io.flotilla.broker;
+
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.MetricsProperties;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.lag.GroupLag;
+import io.flotilla.broker.lag.LagProbe;
+import io.flotilla.broker.lag.MeasureLagHandler;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.monitor.PartitionHealth;
+import io.flotilla.broker.monitor.TopicSeries;
+import io.flotilla.broker.request.Handler;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The metrics of partitions, topics and groups. It works only when somebody scrapes. */
+@NullMarked
+final class MetricsComponent implements Component {
+    private final BrokerParts parts;
+
+    MetricsComponent(BrokerParts parts, GroupComponent groups) {
+        this.parts = parts;
+        new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
+        EventLoop loop = parts.metadataLoop();
+        LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
+        GroupLag lag = new GroupLag(groups.coordinators(), parts.metadata(), probe, loop, parts.environment().clock(), parts.metrics());
+        boolean perPartition = parts.config().get(MetricsProperties.PER_PARTITION);
+        TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
+        parts.metrics().series(List.of(lag, topics, lag.perPartition(perPartition)), parts.config().get(MetricsProperties.MAX_SERIES));
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(new MeasureLagHandler(parts.replicas()));
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        parts.shards().metrics().forgetDeleted(image);
+    }
+}

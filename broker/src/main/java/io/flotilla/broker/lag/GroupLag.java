@@ -1,0 +1,122 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.lag.LagReport.PartitionLag;
+import io.flotilla.broker.lag.LagReport.TopicLag;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metrics.Family;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.metrics.Samples;
+import io.flotilla.broker.metrics.SeriesSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The lag of the groups that this broker coordinates. Measures on one loop; any thread may read the last result. */
+public final class GroupLag implements SeriesSource {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupLag.class);
+
+    /** However often anybody scrapes, measurements start at least this far apart. */
+    private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
+
+    /** Bounds the work of one measurement. The lag at further positions is unknown. */
+    private static final int MAX_POSITIONS = 100_000;
+
+    private static final Family RECORDS = Family.gauge(
+            "flotilla_group_lag_records", "Offsets from the committed ones to the high watermarks", "group", "topic");
+    private static final Family SECONDS = Family.gauge(
+            "flotilla_group_lag_seconds", "Age of the oldest batch that the group has not committed", "group", "topic");
+    private static final Family PARTITION_RECORDS = Family.gauge(
+            "flotilla_group_partition_lag_records", "Offsets from the committed one to the high watermark", "group", "topic", "partition");
+
+    private final GroupCoordinators groups;
+    private final MetadataCache metadata;
+    private final LagProbe probe;
+    private final EventLoop loop;
+    private final Clock clock;
+
+    private volatile LagReport report = LagReport.NONE;
+    private CompletableFuture<Void> measurement = CompletableFuture.completedFuture(null);
+    private long startedNanos;
+
+    /** Starts nothing; {@code loop} must be the probe's. */
+    public GroupLag(GroupCoordinators groups, MetadataCache metadata, LagProbe probe, EventLoop loop, Clock clock, Metrics metrics) {
+        this.groups = groups;
+        this.metadata = metadata;
+        this.probe = probe;
+        this.loop = loop;
+        this.clock = clock;
+        this.startedNanos = clock.nanoTime() - MIN_INTERVAL_NANOS;
+        metrics.gauge("flotilla_group_lag_unknown_offsets", "Committed offsets whose lag could not be measured")
+                .follow(() -> report.unknown());
+        metrics.gauge("flotilla_group_lag_timestamp_seconds", "When the reported lag was measured, in Unix time")
+                .follow(() -> report.measuredMs() / 1_000);
+    }
+
+    @Override
+    public List<Family> families() {
+        return List.of(RECORDS, SECONDS);
+    }
+
+    @Override
+    public CompletableFuture<?> refresh() {
+        return CompletableFuture.supplyAsync(this::measureIfDue, loop).thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<Void> measureIfDue() {
+        long now = clock.nanoTime();
+        if (measurement.isDone() && now - startedNanos >= MIN_INTERVAL_NANOS) {
+            startedNanos = now;
+            measurement = groups.readAll(machine -> Commit.readAll(machine, metadata.image()))
+                    .thenComposeAsync(commits -> measure(commits.stream().flatMap(List::stream).toList()), loop)
+                    .exceptionally(failure -> {
+                        LOG.debug("Failed to measure consumer lag; the previous values stay", failure);
+                        return null;
+                    });
+        }
+        return measurement;
+    }
+
+    private CompletableFuture<Void> measure(List<Commit> commits) {
+        Set<Position> positions = new LinkedHashSet<>();
+        commits.stream().map(Commit::position).distinct().limit(MAX_POSITIONS).forEach(positions::add);
+        return probe.measure(positions).thenAccept(lags -> report = LagReport.of(commits, lags, clock.millis()));
+    }
+
+    @Override
+    public void collect(Samples samples) {
+        for (TopicLag lag : report.topics()) {
+            samples.add(RECORDS, lag.records(), lag.group(), lag.topic());
+            samples.add(SECONDS, lag.seconds(), lag.group(), lag.topic());
+        }
+    }
+
+    /** The same lag for each partition: a source of its own, so that it can come last under the limit. */
+    public SeriesSource perPartition(boolean enabled) {
+        return new SeriesSource() {
+            @Override
+            public List<Family> families() {
+                return List.of(PARTITION_RECORDS);
+            }
+
+            @Override
+            public void collect(Samples samples) {
+                if (enabled) {
+                    report.topics().forEach(lag -> addPartitions(samples, lag));
+                }
+            }
+        };
+    }
+
+    private static void addPartitions(Samples samples, TopicLag lag) {
+        for (PartitionLag partition : lag.partitions()) {
+            samples.add(PARTITION_RECORDS, partition.records(), lag.group(), lag.topic(), String.valueOf(partition.partition()));
+        }
+    }
+}

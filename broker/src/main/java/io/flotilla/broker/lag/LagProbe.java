@@ -1,0 +1,105 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.metadata.ClusterView;
+import io.flotilla.broker.metadata.LeaderTable;
+import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.message.MeasureLagRequest;
+import io.flotilla.wire.message.MeasureLagResponse;
+import io.flotilla.wire.message.MeasureLagResponse.Lag;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks the leaders of partitions how far positions are behind. Runs on one loop, one measurement at a time. */
+public final class LagProbe {
+    /** Bounds the batches that a leader holds in memory for one request. */
+    private static final int POSITIONS_PER_REQUEST = 64;
+
+    private static final int FIRST_FORMAT_VERSION = 3;
+
+    private final ClusterView view;
+    private final LeaderTable leaders;
+    private final ControllerClient brokers;
+    private final EventLoop loop;
+
+    /** The last result. It knows the timestamps of positions that have not moved, so a stalled group costs no reads. */
+    private Map<Position, Lag> previous = Map.of();
+
+    public LagProbe(ClusterView view, LeaderTable leaders, ControllerClient brokers, EventLoop loop) {
+        this.view = view;
+        this.leaders = leaders;
+        this.brokers = brokers;
+        this.loop = loop;
+    }
+
+    /** Completes on the loop and never fails; the result lacks the positions for which no leader answered. */
+    CompletableFuture<Map<Position, Lag>> measure(Set<Position> positions) {
+        Map<Position, Lag> lags = new HashMap<>();
+        CompletableFuture<?>[] answers = byLeader(positions).entrySet().stream()
+                .map(led -> ask(led.getKey(), led.getValue(), 0, lags))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(answers).handle((done, failure) -> {
+            previous = lags;
+            return lags;
+        });
+    }
+
+    private SortedMap<Integer, List<Position>> byLeader(Set<Position> positions) {
+        SortedMap<Integer, List<Position>> byLeader = new TreeMap<>();
+        if (view.image().features().formatVersion() < FIRST_FORMAT_VERSION) {
+            return byLeader;
+        }
+        for (Position position : positions) {
+            LeaderTable.Leader leader = leaders.leader(position.partition());
+            if (leader != null && view.isAlive(leader.brokerId())) {
+                byLeader.computeIfAbsent(leader.brokerId(), id -> new ArrayList<>()).add(position);
+            }
+        }
+        return byLeader;
+    }
+
+    /** Sends one request after the other, and gives up on the broker when one fails. */
+    private CompletableFuture<Void> ask(int broker, List<Position> positions, int from, Map<Position, Lag> lags) {
+        if (from == positions.size()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<Position> part = positions.subList(from, Math.min(from + POSITIONS_PER_REQUEST, positions.size()));
+        MeasureLagRequest request = new MeasureLagRequest(part.stream().map(this::question).toList());
+        return brokers.<MeasureLagResponse>askBroker(broker, ApiKey.MEASURE_LAG, request)
+                .whenCompleteAsync(
+                        (response, failure) -> {
+                            if (failure == null) {
+                                store(part, response.lags(), lags);
+                            }
+                        },
+                        loop)
+                .thenCompose(response -> ask(broker, positions, from + part.size(), lags));
+    }
+
+    private MeasureLagRequest.Position question(Position position) {
+        return new MeasureLagRequest.Position(
+                position.partition().topicId(), position.partition().partition(), position.offset(), knownTimestamp(position) < 0);
+    }
+
+    private void store(List<Position> asked, List<Lag> answers, Map<Position, Lag> lags) {
+        for (int i = 0; i < answers.size(); i++) {
+            Position position = asked.get(i);
+            Lag lag = answers.get(i);
+            if (lag.records() >= 0) {
+                lags.put(position, new Lag(lag.records(), Math.max(lag.timestamp(), knownTimestamp(position))));
+            }
+        }
+    }
+
+    private long knownTimestamp(Position position) {
+        Lag known = previous.get(position);
+        return known == null ? -1 : known.timestamp();
+    }
+}

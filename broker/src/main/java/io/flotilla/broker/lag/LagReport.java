@@ -1,0 +1,61 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.wire.message.MeasureLagResponse.Lag;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The result of one measurement. Immutable.
+ *
+ * @param topics by group and topic, without those that have a partition of unknown lag: a partial sum would look like progress
+ * @param unknown committed offsets whose lag is unknown
+ * @param measuredMs milliseconds since the epoch; 0 before the first measurement
+ */
+record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
+    static final LagReport NONE = new LagReport(List.of(), 0, 0);
+
+    /** The lag of a group in one partition; {@code seconds} is the age of the first batch that it has not committed. */
+    record PartitionLag(int partition, long records, long seconds) {}
+
+    /** The lag of a group in one topic. */
+    record TopicLag(String group, String topic, List<PartitionLag> partitions) {
+        long records() {
+            return partitions.stream().mapToLong(PartitionLag::records).sum();
+        }
+
+        long seconds() {
+            return partitions.stream().mapToLong(PartitionLag::seconds).max().orElse(0);
+        }
+    }
+
+    static LagReport of(List<Commit> commits, Map<Position, Lag> lags, long nowMs) {
+        SortedMap<Commit, List<Commit>> byTopic = new TreeMap<>(Comparator.comparing(Commit::group).thenComparing(Commit::topic));
+        commits.forEach(commit -> byTopic.computeIfAbsent(commit, first -> new ArrayList<>()).add(commit));
+        List<TopicLag> topics = new ArrayList<>();
+        int unknown = 0;
+        for (List<Commit> ofTopic : byTopic.values()) {
+            List<PartitionLag> partitions = measured(ofTopic, lags, nowMs);
+            unknown += ofTopic.size() - partitions.size();
+            if (partitions.size() == ofTopic.size()) {
+                topics.add(new TopicLag(ofTopic.get(0).group(), ofTopic.get(0).topic(), partitions));
+            }
+        }
+        return new LagReport(topics, unknown, nowMs);
+    }
+
+    private static List<PartitionLag> measured(List<Commit> commits, Map<Position, Lag> lags, long nowMs) {
+        List<PartitionLag> partitions = new ArrayList<>();
+        for (Commit commit : commits) {
+            Lag lag = lags.get(commit.position());
+            if (lag != null) {
+                long ageMs = lag.timestamp() < 0 ? 0 : Math.max(0, nowMs - lag.timestamp());
+                partitions.add(new PartitionLag(commit.position().partition().partition(), lag.records(), ageMs / 1_000));
+            }
+        }
+        return partitions;
+    }
+}

@@ -1,0 +1,103 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.MeasureLagRequest;
+import io.flotilla.wire.message.MeasureLagResponse;
+import io.flotilla.wire.message.MeasureLagResponse.Lag;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.RecordBatch;
+import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletableFuture;
+
+/** MeasureLag, between brokers: how far offsets are behind the ends of partitions that this broker leads. */
+public final class MeasureLagHandler implements Handler<MeasureLagRequest, MeasureLagResponse> {
+    /** Covers the markers of dozens of transactions. */
+    private static final int READ_BYTES = 4 << 10;
+
+    /** A read ends at a segment's end and before a large batch, so markers may be all that it returns. */
+    private static final int MAX_READS = 4;
+
+    private static final Lag UNKNOWN = Lag.builder().build();
+
+    private final Replicas replicas;
+
+    public MeasureLagHandler(Replicas replicas) {
+        this.replicas = replicas;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.MEASURE_LAG;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<MeasureLagResponse> handle(RequestContext context, MeasureLagRequest request) {
+        return PartitionCalls.gather(request.positions(), this::measure)
+                .thenApply(lags -> MeasureLagResponse.builder().lags(lags).build());
+    }
+
+    private CompletableFuture<Lag> measure(MeasureLagRequest.Position position) {
+        Replica replica = replicas.get(new PartitionId(position.topicId(), position.partition()));
+        if (replica == null || !replica.isLeading()) {
+            return CompletableFuture.completedFuture(UNKNOWN);
+        }
+        long records = Math.max(0, replica.highWatermark() - position.offset());
+        if (records == 0 || !position.wantsTimestamp()) {
+            return CompletableFuture.completedFuture(new Lag(records, RecordBatch.NO_TIMESTAMP));
+        }
+        return PartitionCalls.ask(replica, () -> firstTimestamp(replica, position.offset(), MAX_READS))
+                .handle((timestamp, failure) -> failure == null ? new Lag(records, timestamp) : UNKNOWN);
+    }
+
+    /** Skips markers and empty batches: a consumer that has read every record still stands before the last transaction's marker. */
+    private static CompletableFuture<Long> firstTimestamp(Replica replica, long offset, int readsLeft) {
+        long start = Math.max(offset, replica.logStartOffset());
+        if (readsLeft == 0 || start >= replica.highWatermark()) {
+            return CompletableFuture.completedFuture(RecordBatch.NO_TIMESTAMP);
+        }
+        return replica.readCommitted(start, READ_BYTES).thenCompose(batches -> {
+            try {
+                return firstTimestampIn(batches, replica, start, readsLeft);
+            } finally {
+                batches.release();
+            }
+        });
+    }
+
+    private static CompletableFuture<Long> firstTimestampIn(ByteBuf batches, Replica replica, long start, int readsLeft) {
+        long next = start;
+        BatchCursor cursor = new BatchCursor().wrap(batches);
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            RecordBatch batch = cursor.batch();
+            if (!batch.isControl() && batch.recordCount() > 0) {
+                return CompletableFuture.completedFuture(batch.maxTimestamp());
+            }
+            next = batch.nextOffset();
+        }
+        return firstTimestamp(replica, next, readsLeft - 1);
+    }
+
+    @Override
+    public Access<MeasureLagRequest, MeasureLagResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
+    }
+
+    @Override
+    public MeasureLagResponse error(RequestContext context, MeasureLagRequest request, ErrorCode error, String message) {
+        return MeasureLagResponse.builder().errorCode(error.code()).build();
+    }
+}

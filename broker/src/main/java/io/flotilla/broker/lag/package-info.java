@@ -1,0 +1,8 @@
+/**
+ * Consumer lag as metrics. A broker reports the groups that it coordinates: it reads their committed offsets and asks the partitions'
+ * leaders how far behind those are. Only a scrape starts a measurement, so an unobserved broker does nothing.
+ */
+@NullMarked
+package io.flotilla.broker.lag;
+
+import org.jspecify.annotations.NullMarked;

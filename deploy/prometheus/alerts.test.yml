@@ -1,0 +1,71 @@
+rule_files: [alerts.yml]
+tests:
+  - name: every alert fires when its problem lasts
+    interval: 1m
+    input_series:
+      - {series: 'flotilla_partitions_offline{job="flotilla",instance="b1"}', values: 2+0x40}
+      - {series: 'flotilla_metadata_leading{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_partitions_under_minimum{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_log_directories_failed{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_log_directories_hanging{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_log_directories_short_of_space{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'up{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_partitions_at_minimum{job="flotilla",instance="b1"}', values: 3+0x40}
+      - {series: 'flotilla_partitions_under_replicated{job="flotilla",instance="b1"}', values: 3+0x40}
+      - {series: 'flotilla_replicas_stopped{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_log_damage_found_total{job="flotilla",instance="b1"}', values: 0+0x20 1+0x19}
+      - {series: 'flotilla_elections_won_total{job="flotilla",instance="b1"}', values: 0+60x40}
+      - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="0.1"}', values: 0+50x40}
+      - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="1.0"}', values: 0+100x40}
+      - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
+      - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
+      - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
+      - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
+      - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 7+0x40}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 30m
+        exp_samples:
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsOffline",severity="critical",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaNoMetadataLeader",severity="critical",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsUnderMinimum",severity="critical",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaLogDirectoryFailed",severity="critical",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaDiskFull",severity="critical",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaBrokerDown",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsAtMinimum",severity="warning",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsUnderReplicated",severity="warning",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaReplicasStopped",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCorruptionFound",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaFrequentElections",severity="warning",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSlowDisk",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCertificateExpires",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSeriesDropped",severity="info",job="flotilla",instance="b1"}'}
+
+  - name: none fires for a short restart, a burst of elections, old corruption or a broker without TLS
+    interval: 1m
+    input_series:
+      - {series: 'flotilla_partitions_offline{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_metadata_leading{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_partitions_under_minimum{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_log_directories_failed{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_log_directories_hanging{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_log_directories_short_of_space{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'up{job="flotilla",instance="b1"}', values: 1+0x10 0 0 1+0x27}
+      - {series: 'flotilla_partitions_at_minimum{job="flotilla",instance="b1"}', values: 0+0x10 3 3 0+0x27}
+      - {series: 'flotilla_partitions_under_replicated{job="flotilla",instance="b1"}', values: 0+0x20 3+0x19}
+      - {series: 'flotilla_replicas_stopped{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_log_damage_found_total{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_elections_won_total{job="flotilla",instance="b1"}', values: 0+0x20 5000+0x19}
+      - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="0.1"}', values: 0+100x40}
+      - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="1.0"}', values: 0+100x40}
+      - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
+      - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 30+0x40}
+      - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 10+0x40}
+      - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 0+0x40}
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[30m])
+        eval_time: 30m
+        exp_samples: []

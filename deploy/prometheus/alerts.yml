@@ -1,0 +1,129 @@
+# Alert rules for Flotilla. Each Prometheus job is one cluster. Tests: promtool test rules alerts.test.yml
+groups:
+  - name: flotilla
+    rules:
+      - alert: FlotillaPartitionsOffline
+        expr: max by (job) (flotilla_partitions_offline) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Partitions have no leader
+          description: "Start the brokers that are down. flotilla partition explain says what a partition waits for."
+
+      - alert: FlotillaNoMetadataLeader
+        expr: sum by (job) (flotilla_metadata_leading) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No broker leads the cluster metadata
+          description: "Start a majority of the metadata voters. Until then topics and settings cannot change."
+
+      - alert: FlotillaPartitionsUnderMinimum
+        expr: sum by (job) (flotilla_partitions_under_minimum) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Partitions refuse writes with acks=all
+          description: "Bring replicas back, or lower min.insync.replicas."
+
+      - alert: FlotillaLogDirectoryFailed
+        expr: flotilla_log_directories_failed + flotilla_log_directories_hanging > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A disk has failed or hangs
+          description: "The broker log names the directory. Repair or replace the disk and restart the broker."
+
+      - alert: FlotillaDiskFull
+        expr: flotilla_log_directories_short_of_space > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A log directory refuses records for lack of space
+          description: "Add space or brokers, or shorten retention."
+
+      - alert: FlotillaBrokerDown
+        expr: up{job=~"flotilla.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A broker does not answer scrapes
+          description: "Start it, or read its log."
+
+      - alert: FlotillaPartitionsAtMinimum
+        expr: sum by (job) (flotilla_partitions_at_minimum) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: One more failure stops writes
+          description: "Do not stop another broker until the replicas have caught up."
+
+      - alert: FlotillaPartitionsUnderReplicated
+        expr: sum by (job) (flotilla_partitions_under_replicated) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Replicas are out of sync
+          description: "Look for a broker that is down or slow."
+
+      - alert: FlotillaReplicasStopped
+        expr: flotilla_replicas_stopped > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Replicas have stopped
+          description: "The broker log names them and the cause."
+
+      - alert: FlotillaCorruptionFound
+        expr: increase(flotilla_log_damage_found_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A broker found corrupt data in the last hour
+          description: "It repairs the data from other replicas. Check the disk."
+
+      - alert: FlotillaFrequentElections
+        expr: sum by (job) (rate(flotilla_elections_won_total[5m])) > 0.1
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: Leaders keep changing
+          description: "Unless brokers are being restarted or rebalanced, look for network loss, long pauses or overload."
+
+      - alert: FlotillaSlowDisk
+        expr: histogram_quantile(0.99, rate(flotilla_log_sync_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The 99th percentile of fdatasync is above 250 ms
+          description: "Check the disk and its other users."
+
+      - alert: FlotillaConsumerLag
+        expr: max by (job, group, topic) (flotilla_group_lag_seconds) > 600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A group is more than 10 minutes behind
+          description: "Start or add consumers, or delete the group if it is abandoned."
+
+      - alert: FlotillaTransactionStuck
+        expr: flotilla_transaction_oldest_age_seconds > 1200
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A transaction has been open for more than 20 minutes
+          description: "It blocks read_committed consumers. flotilla partition explain names its producer."
+
+      - alert: FlotillaCertificateExpires
+        expr: (flotilla_tls_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: A TLS certificate expires within 14 days
+          description: "Replace the certificate."
+
+      - alert: FlotillaSeriesDropped
+        expr: flotilla_metrics_dropped_series > 0
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: Scrapes are incomplete
+          description: "Raise metrics.max.series, or turn off metrics.per.partition.enable."

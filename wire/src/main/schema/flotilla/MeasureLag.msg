@@ -1,0 +1,15 @@
+# A group coordinator asks a partition's leader how far committed offsets are behind, for its metrics. Format version 3.
+api 32090 MeasureLag versions 0 flexible 0+
+
+request
+  positions  []Position
+    topicId         uuid
+    partition       int32
+    offset          int64
+    wantsTimestamp  bool          # costs a read of the batch at the offset
+
+response
+  errorCode  int16
+  lags       []Lag                # one for each position
+    records         int64  = -1   # offsets up to the high watermark; -1 if this broker does not lead the partition
+    timestamp       int64  = -1   # of the first batch of records at or after the offset; -1 if there is none
