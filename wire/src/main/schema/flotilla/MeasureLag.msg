@@ -1,5 +1,5 @@
 # A group coordinator asks a partition's leader how far committed offsets are behind, for its metrics. Format version 3.
-api 32090 MeasureLag versions 0 flexible 0+
+api 32035 MeasureLag versions 0 flexible 0+
 
 request
   positions  []Position

@@ -23,10 +23,19 @@ final class MetricsComponent implements Component {
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
-        GroupLag lag = new GroupLag(groups.coordinators(), parts.metadata(), probe, loop, parts.environment().clock(), parts.metrics());
+        GroupLag lag = new GroupLag(
+                groups.coordinators(),
+                parts.metadata(),
+                probe,
+                loop,
+                parts.environment().clock(),
+                parts.metrics());
         boolean perPartition = parts.config().get(MetricsProperties.PER_PARTITION);
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
-        parts.metrics().series(List.of(lag, topics, lag.perPartition(perPartition)), parts.config().get(MetricsProperties.MAX_SERIES));
+        parts.metrics()
+                .series(
+                        List.of(lag, topics, lag.perPartition(perPartition)),
+                        parts.config().get(MetricsProperties.MAX_SERIES));
     }
 
     @Override

@@ -53,15 +53,16 @@ class MetricsTest {
         return page.toString(StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> line.startsWith("flotilla_"))
-                .collect(Collectors.toMap(
-                        line -> line.substring(0, line.lastIndexOf(' ')),
-                        line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')))));
+                .collect(Collectors.toMap(line -> line.substring(0, line.lastIndexOf(' ')), line ->
+                        (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')))));
     }
 
     /** Sends a batch of two records and returns its size. */
     private long produce(int broker, long timestampMs) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
-            ByteBuf batch = builder.append(timestampMs, "a", "1").append(timestampMs, "b", "2").build();
+            ByteBuf batch = builder.append(timestampMs, "a", "1")
+                    .append(timestampMs, "b", "2")
+                    .build();
             long size = batch.readableBytes();
             ProduceRequest request = ProduceRequest.builder()
                     .transactionalId(null)
@@ -82,7 +83,9 @@ class MetricsTest {
                 .groupId(group)
                 .topics(List.of(OffsetCommitRequest.Topic.builder()
                         .name("t")
-                        .partitions(List.of(OffsetCommitRequest.Partition.builder().committedOffset(offset).build()))
+                        .partitions(List.of(OffsetCommitRequest.Partition.builder()
+                                .committedOffset(offset)
+                                .build()))
                         .build()))
                 .build();
         OffsetCommitResponse response = producer.ask(2, request, 8, OffsetCommitResponse.class);
@@ -131,7 +134,8 @@ class MetricsTest {
     void partitionsBecomeUnderReplicatedThenReachTheMinimumThenGoOffline() throws IOException {
         start(Map.of(), 1, 2, 3, 4, 5);
         assertThat(health()).containsExactly(0L, 0L, 0L);
-        assertThat(scrape(5)).containsEntry("flotilla_metadata_leader_id", (long) cluster.leaderOf("__cluster_metadata-0"));
+        assertThat(scrape(5))
+                .containsEntry("flotilla_metadata_leader_id", (long) cluster.leaderOf("__cluster_metadata-0"));
         cluster.broker(5).kill();
         assertThat(health()).containsExactly(1L, 0L, 0L);
         cluster.broker(4).kill();
@@ -164,7 +168,9 @@ class MetricsTest {
         FetchRequest fetch = FetchRequest.builder()
                 .topics(List.of(FetchRequest.Topic.builder()
                         .topic("t")
-                        .partitions(List.of(FetchRequest.Partition.builder().partitionMaxBytes(1 << 20).build()))
+                        .partitions(List.of(FetchRequest.Partition.builder()
+                                .partitionMaxBytes(1 << 20)
+                                .build()))
                         .build()))
                 .build();
         producer.ask(4, fetch, 12, FetchResponse.class);
@@ -187,12 +193,17 @@ class MetricsTest {
         start(Map.of(), 4);
         produce(5, 1);
         CreateTopicsRequest again = CreateTopicsRequest.builder()
-                .topics(List.of(CreateTopicsRequest.Topic.builder().name("t").numPartitions(1).replicationFactor((short) 1).build()))
+                .topics(List.of(CreateTopicsRequest.Topic.builder()
+                        .name("t")
+                        .numPartitions(1)
+                        .replicationFactor((short) 1)
+                        .build()))
                 .build();
         producer.ask(5, again, 7, CreateTopicsResponse.class);
         assertThat(scrape(5))
                 .containsEntry("flotilla_response_errors_total{api=\"Produce\",error=\"NOT_LEADER_OR_FOLLOWER\"}", 1L)
-                .containsEntry("flotilla_response_errors_total{api=\"CreateTopics\",error=\"TOPIC_ALREADY_EXISTS\"}", 1L);
+                .containsEntry(
+                        "flotilla_response_errors_total{api=\"CreateTopics\",error=\"TOPIC_ALREADY_EXISTS\"}", 1L);
     }
 
     @Test

@@ -25,7 +25,8 @@ record Commit(String group, String topic, Position position) {
         return Outcome.read(commits);
     }
 
-    private static void add(String group, @Nullable TopicInfo topic, Map<Integer, CommittedOffset> offsets, List<Commit> commits) {
+    private static void add(
+            String group, @Nullable TopicInfo topic, Map<Integer, CommittedOffset> offsets, List<Commit> commits) {
         if (topic == null) {
             return;
         }

@@ -33,7 +33,11 @@ public final class GroupLag implements SeriesSource {
     private static final Family SECONDS = Family.gauge(
             "flotilla_group_lag_seconds", "Age of the oldest batch that the group has not committed", "group", "topic");
     private static final Family PARTITION_RECORDS = Family.gauge(
-            "flotilla_group_partition_lag_records", "Offsets from the committed one to the high watermark", "group", "topic", "partition");
+            "flotilla_group_partition_lag_records",
+            "Offsets from the committed one to the high watermark",
+            "group",
+            "topic",
+            "partition");
 
     private final GroupCoordinators groups;
     private final MetadataCache metadata;
@@ -46,7 +50,13 @@ public final class GroupLag implements SeriesSource {
     private long startedNanos;
 
     /** Starts nothing; {@code loop} must be the probe's. */
-    public GroupLag(GroupCoordinators groups, MetadataCache metadata, LagProbe probe, EventLoop loop, Clock clock, Metrics metrics) {
+    public GroupLag(
+            GroupCoordinators groups,
+            MetadataCache metadata,
+            LagProbe probe,
+            EventLoop loop,
+            Clock clock,
+            Metrics metrics) {
         this.groups = groups;
         this.metadata = metadata;
         this.probe = probe;
@@ -74,7 +84,10 @@ public final class GroupLag implements SeriesSource {
         if (measurement.isDone() && now - startedNanos >= MIN_INTERVAL_NANOS) {
             startedNanos = now;
             measurement = groups.readAll(machine -> Commit.readAll(machine, metadata.image()))
-                    .thenComposeAsync(commits -> measure(commits.stream().flatMap(List::stream).toList()), loop)
+                    .thenComposeAsync(
+                            commits -> measure(
+                                    commits.stream().flatMap(List::stream).toList()),
+                            loop)
                     .exceptionally(failure -> {
                         LOG.debug("Failed to measure consumer lag; the previous values stay", failure);
                         return null;
@@ -116,7 +129,12 @@ public final class GroupLag implements SeriesSource {
 
     private static void addPartitions(Samples samples, TopicLag lag) {
         for (PartitionLag partition : lag.partitions()) {
-            samples.add(PARTITION_RECORDS, partition.records(), lag.group(), lag.topic(), String.valueOf(partition.partition()));
+            samples.add(
+                    PARTITION_RECORDS,
+                    partition.records(),
+                    lag.group(),
+                    lag.topic(),
+                    String.valueOf(partition.partition()));
         }
     }
 }

@@ -59,7 +59,8 @@ public final class LagProbe {
         for (Position position : positions) {
             LeaderTable.Leader leader = leaders.leader(position.partition());
             if (leader != null && view.isAlive(leader.brokerId())) {
-                byLeader.computeIfAbsent(leader.brokerId(), id -> new ArrayList<>()).add(position);
+                byLeader.computeIfAbsent(leader.brokerId(), id -> new ArrayList<>())
+                        .add(position);
             }
         }
         return byLeader;
@@ -71,7 +72,8 @@ public final class LagProbe {
             return CompletableFuture.completedFuture(null);
         }
         List<Position> part = positions.subList(from, Math.min(from + POSITIONS_PER_REQUEST, positions.size()));
-        MeasureLagRequest request = new MeasureLagRequest(part.stream().map(this::question).toList());
+        MeasureLagRequest request =
+                new MeasureLagRequest(part.stream().map(this::question).toList());
         return brokers.<MeasureLagResponse>askBroker(broker, ApiKey.MEASURE_LAG, request)
                 .whenCompleteAsync(
                         (response, failure) -> {
@@ -85,7 +87,10 @@ public final class LagProbe {
 
     private MeasureLagRequest.Position question(Position position) {
         return new MeasureLagRequest.Position(
-                position.partition().topicId(), position.partition().partition(), position.offset(), knownTimestamp(position) < 0);
+                position.partition().topicId(),
+                position.partition().partition(),
+                position.offset(),
+                knownTimestamp(position) < 0);
     }
 
     private void store(List<Position> asked, List<Lag> answers, Map<Position, Lag> lags) {

@@ -33,8 +33,10 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
     }
 
     static LagReport of(List<Commit> commits, Map<Position, Lag> lags, long nowMs) {
-        SortedMap<Commit, List<Commit>> byTopic = new TreeMap<>(Comparator.comparing(Commit::group).thenComparing(Commit::topic));
-        commits.forEach(commit -> byTopic.computeIfAbsent(commit, first -> new ArrayList<>()).add(commit));
+        SortedMap<Commit, List<Commit>> byTopic =
+                new TreeMap<>(Comparator.comparing(Commit::group).thenComparing(Commit::topic));
+        commits.forEach(commit ->
+                byTopic.computeIfAbsent(commit, first -> new ArrayList<>()).add(commit));
         List<TopicLag> topics = new ArrayList<>();
         int unknown = 0;
         for (List<Commit> ofTopic : byTopic.values()) {
@@ -53,7 +55,8 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
             Lag lag = lags.get(commit.position());
             if (lag != null) {
                 long ageMs = lag.timestamp() < 0 ? 0 : Math.max(0, nowMs - lag.timestamp());
-                partitions.add(new PartitionLag(commit.position().partition().partition(), lag.records(), ageMs / 1_000));
+                partitions.add(
+                        new PartitionLag(commit.position().partition().partition(), lag.records(), ageMs / 1_000));
             }
         }
         return partitions;

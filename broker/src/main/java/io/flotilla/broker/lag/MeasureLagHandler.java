@@ -78,7 +78,8 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
         });
     }
 
-    private static CompletableFuture<Long> firstTimestampIn(ByteBuf batches, Replica replica, long start, int readsLeft) {
+    private static CompletableFuture<Long> firstTimestampIn(
+            ByteBuf batches, Replica replica, long start, int readsLeft) {
         long next = start;
         BatchCursor cursor = new BatchCursor().wrap(batches);
         while (cursor.next() == BatchCursor.Step.BATCH) {
@@ -97,7 +98,8 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
     }
 
     @Override
-    public MeasureLagResponse error(RequestContext context, MeasureLagRequest request, ErrorCode error, String message) {
+    public MeasureLagResponse error(
+            RequestContext context, MeasureLagRequest request, ErrorCode error, String message) {
         return MeasureLagResponse.builder().errorCode(error.code()).build();
     }
 }

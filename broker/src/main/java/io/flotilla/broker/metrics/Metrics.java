@@ -34,15 +34,17 @@ public final class Metrics {
 
     private volatile LimitedSeries series = LimitedSeries.NONE;
 
-    private final Histogram requestSeconds =
-            histogram("flotilla_request_seconds", "Time from a request's arrival to its response being ready, by API", "api");
-    private final Histogram syncSeconds = histogram("flotilla_log_sync_seconds", "Duration of fdatasync, by log directory", "directory");
-    private final io.prometheus.metrics.core.metrics.Counter responseErrors = io.prometheus.metrics.core.metrics.Counter.builder()
-            .name("flotilla_response_errors")
-            .help("Error codes in responses, by API and error")
-            .labelNames("api", "error")
-            .withoutExemplars()
-            .register(registry);
+    private final Histogram requestSeconds = histogram(
+            "flotilla_request_seconds", "Time from a request's arrival to its response being ready, by API", "api");
+    private final Histogram syncSeconds =
+            histogram("flotilla_log_sync_seconds", "Duration of fdatasync, by log directory", "directory");
+    private final io.prometheus.metrics.core.metrics.Counter responseErrors =
+            io.prometheus.metrics.core.metrics.Counter.builder()
+                    .name("flotilla_response_errors")
+                    .help("Error codes in responses, by API and error")
+                    .labelNames("api", "error")
+                    .withoutExemplars()
+                    .register(registry);
     private final io.prometheus.metrics.core.metrics.Counter requestErrors =
             byApi("flotilla_request_errors", "Requests that ended in an error as a whole, by API");
     private final io.prometheus.metrics.core.metrics.Counter requestBytes =
@@ -51,7 +53,8 @@ public final class Metrics {
             byApi("flotilla_response_bytes", "Bytes sent in responses, by API");
 
     /** Time from a leader's append of a batch to its commit. */
-    public final Timing commits = new Timing(histogram("flotilla_commit_seconds", "Time from a leader's append of a batch to its commit"));
+    public final Timing commits =
+            new Timing(histogram("flotilla_commit_seconds", "Time from a leader's append of a batch to its commit"));
 
     /** Bytes of requests that are kept in memory until they are answered. */
     public final Gauge requestBytesInFlight =
@@ -141,7 +144,9 @@ public final class Metrics {
                 new Counter(requestErrors.labelValues(name)),
                 new Counter(requestBytes.labelValues(name)),
                 new Counter(responseBytes.labelValues(name)),
-                code -> responseErrors.labelValues(name, ErrorCode.of((short) code).name()).inc());
+                code -> responseErrors
+                        .labelValues(name, ErrorCode.of((short) code).name())
+                        .inc());
     }
 
     /** The durations of fdatasync in one log directory. */

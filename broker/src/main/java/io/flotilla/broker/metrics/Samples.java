@@ -71,7 +71,8 @@ public final class Samples {
             return new CounterSnapshot(
                     metadata,
                     samples.stream()
-                            .map(sample -> new CounterDataPointSnapshot((double) sample.value(), sample.labels(), null, 0))
+                            .map(sample ->
+                                    new CounterDataPointSnapshot((double) sample.value(), sample.labels(), null, 0))
                             .toList());
         }
         return new GaugeSnapshot(

@@ -64,7 +64,9 @@ public final class PartitionHealth {
         long count = 0;
         for (Replica replica : replicas.all()) {
             TopicInfo topic = replica.isLeading() ? image.topic(replica.id().topicId()) : null;
-            if (topic != null && topic.hasPartition(replica.id().partition()) && condition.test(copies(topic, replica))) {
+            if (topic != null
+                    && topic.hasPartition(replica.id().partition())
+                    && condition.test(copies(topic, replica))) {
                 count++;
             }
         }
@@ -75,7 +77,8 @@ public final class PartitionHealth {
         int partition = leader.id().partition();
         int assigned = topic.assignments().get(partition).origin().size();
         int configured = Math.min(leader.config().durability().minInSyncReplicas(), assigned);
-        return new Copies(assigned, view.partition(topic, partition).inSync().size(), Math.max(assigned / 2 + 1, configured));
+        return new Copies(
+                assigned, view.partition(topic, partition).inSync().size(), Math.max(assigned / 2 + 1, configured));
     }
 
     private long countOffline() {

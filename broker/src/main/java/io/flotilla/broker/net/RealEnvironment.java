@@ -32,10 +32,10 @@ public final class RealEnvironment implements AutoCloseable {
         return new RealEnvironment(
                 scheduler,
                 new Environment(
-clock,
+                        clock,
                         scheduler,
                         new NettyNetwork(scheduler, limits, metrics),
-new TimedSyncs(files, config.logDirs(), clock, metrics),
+                        new TimedSyncs(files, config.logDirs(), clock, metrics),
                         new SystemRandom()));
     }
 

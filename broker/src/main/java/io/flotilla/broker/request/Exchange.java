@@ -106,7 +106,10 @@ final class Exchange {
         try {
             route.metrics().countErrors(route.api().readResponse(body.duplicate(), version));
         } catch (MalformedMessageException e) {
-            LOG.debug("Cannot count the errors in a forwarded {} response", route.api().title(), e);
+            LOG.debug(
+                    "Cannot count the errors in a forwarded {} response",
+                    route.api().title(),
+                    e);
         }
     }
 }

@@ -214,7 +214,16 @@ public final class TestBroker {
         leaders = new Leaders();
         Metrics metrics = new Metrics();
         shards = new Shards(
-                id, incarnation, HEARTBEAT_MS, TIMEOUT_MS, new OneLoop(loop, disk), loop, memory, peers, leaders, new ReplicaMetrics(metrics));
+                id,
+                incarnation,
+                HEARTBEAT_MS,
+                TIMEOUT_MS,
+                new OneLoop(loop, disk),
+                loop,
+                memory,
+                peers,
+                leaders,
+                new ReplicaMetrics(metrics));
         peers.listen(shards);
         copies = new PeerCopies(id, peers, () -> List.of(1, 2, 3), metrics.damageFound, metrics.damageRepaired);
         ReplicaOpener opener = new ReplicaOpener(id, 0, shards, environment, assignments, copies, rules);

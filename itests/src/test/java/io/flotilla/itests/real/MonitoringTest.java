@@ -29,28 +29,42 @@ final class MonitoringTest {
 
     @BeforeEach
     void needsPromtool() {
-        assumeTrue(Command.of("promtool", "--version").works(), "promtool is not installed; on Debian: apt-get install prometheus");
+        assumeTrue(
+                Command.of("promtool", "--version").works(),
+                "promtool is not installed; on Debian: apt-get install prometheus");
     }
 
     @Test
     void alertsFireForTheirProblemsAndAreDocumented() throws IOException {
-        Command.of("promtool", "test", "rules", RULES.resolveSibling("alerts.test.yml").toString()).run().orFail();
+        Command.of(
+                        "promtool",
+                        "test",
+                        "rules",
+                        RULES.resolveSibling("alerts.test.yml").toString())
+                .run()
+                .orFail();
         List<String> alerts = find("(?<=alert: )\\w+", RULES);
-        assertThat(find("(?<=alertname=\")\\w+", RULES.resolveSibling("alerts.test.yml"))).isEqualTo(alerts);
-        assertThat(find("(?<=\\| `)Flotilla\\w+", Path.of("../docs/metrics.md"))).isEqualTo(alerts);
+        assertThat(find("(?<=alertname=\")\\w+", RULES.resolveSibling("alerts.test.yml")))
+                .isEqualTo(alerts);
+        assertThat(find("(?<=\\| `)Flotilla\\w+", Path.of("../docs/metrics.md")))
+                .isEqualTo(alerts);
     }
 
     @Test
-    void everyQueryFindsSeriesInRealScrapes(ProcessCluster cluster, Clients clients, @TempDir Path directory) throws Exception {
+    void everyQueryFindsSeriesInRealScrapes(ProcessCluster cluster, Clients clients, @TempDir Path directory)
+            throws Exception {
         TopicPartition partition = new TopicPartition("monitored", 0);
         clients.createTopic(partition.topic(), 1);
         clients.produce(partition, "a", "b", "c");
         try (Admin admin = clients.admin()) {
-            Clients.get(admin.alterConsumerGroupOffsets("monitors", Map.of(partition, new OffsetAndMetadata(1))).all());
+            Clients.get(admin.alterConsumerGroupOffsets("monitors", Map.of(partition, new OffsetAndMetadata(1)))
+                    .all());
             // Puts an error into a response.
-            assertThat(admin.describeTopics(List.of("unmonitored")).allTopicNames()).failsWithin(Await.SOON);
+            assertThat(admin.describeTopics(List.of("unmonitored")).allTopicNames())
+                    .failsWithin(Await.SOON);
         }
-        Await.untilAsserted(() -> assertThat(String.join("", scrapes(cluster)))
+        Await.untilAsserted(() -> assertThat(
+                        String.join("", scrapes(cluster)).lines().filter(line -> line.startsWith("flotilla_group_lag")))
                 .contains("flotilla_group_lag_records{group=\"monitors\",topic=\"monitored\"} 2.0"));
 
         List<String> queries = new ArrayList<>(JSON.readTree(DASHBOARD.toFile()).findValuesAsText("expr"));
@@ -59,14 +73,19 @@ final class MonitoringTest {
         Map<String, Object> test = Map.of(
                 "interval", "1m",
                 "input_series", series(scrapes(cluster)),
-                "promql_expr_test", queries.stream().map(MonitoringTest::returnsSeries).toList());
+                "promql_expr_test",
+                        queries.stream().map(MonitoringTest::returnsSeries).toList());
         Path file = directory.resolve("test.json");
         JSON.writeValue(file.toFile(), Map.of("tests", List.of(test)));
         Command.of("promtool", "test", "rules", file.toString()).run().orFail();
     }
 
     private static List<String> find(String regex, Path file) throws IOException {
-        return Pattern.compile(regex).matcher(Files.readString(file)).results().map(MatchResult::group).toList();
+        return Pattern.compile(regex)
+                .matcher(Files.readString(file))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     private static List<String> scrapes(ProcessCluster cluster) {
@@ -90,8 +109,11 @@ final class MonitoringTest {
     private static Map<String, Object> returnsSeries(String query) {
         String expression = query.replace("$job", "flotilla").replace("$__rate_interval", "5m");
         return Map.of(
-                "expr", "count(" + expression + ") > bool 0",
-                "eval_time", "1m",
-                "exp_samples", List.of(Map.of("labels", "{}", "value", 1)));
+                "expr",
+                "count(" + expression + ") > bool 0",
+                "eval_time",
+                "1m",
+                "exp_samples",
+                List.of(Map.of("labels", "{}", "value", 1)));
     }
 }
