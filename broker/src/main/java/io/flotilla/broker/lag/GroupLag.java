@@ -14,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +75,7 @@ public final class GroupLag implements SeriesSource {
 
     @Override
     public CompletableFuture<?> refresh() {
-        return CompletableFuture.supplyAsync(this::measureIfDue, loop).thenCompose(Function.identity());
+        return CompletableFuture.completedFuture(null).thenComposeAsync(nothing -> measureIfDue(), loop);
     }
 
     private CompletableFuture<Void> measureIfDue() {
