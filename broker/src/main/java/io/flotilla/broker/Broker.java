@@ -94,6 +94,7 @@ public final class Broker {
         all.add(transactions);
         ShareStateComponent shareState = new ShareStateComponent(parts, groups);
         all.add(shareState);
+        all.add(new ShareComponent(parts, shareState.store()));
         all.add(new BalanceComponent(parts));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));

@@ -64,6 +64,8 @@ import io.flotilla.wire.message.OffsetForLeaderEpochRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.ShareAcknowledgeRequest;
+import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
@@ -141,6 +143,25 @@ final class RequiredRights {
                         transaction(WRITE),
                         topic(WRITE)),
                 row("Fetch", (topic, version) -> fetch(topic).build(), topic(READ)),
+                row(
+                        "ShareFetch",
+                        (topic, version) -> ShareFetchRequest.builder()
+                                .groupId("queue")
+                                .memberId("m")
+                                .topics(List.of(new ShareFetchRequest.Topic(
+                                        topic.id(), List.of(new ShareFetchRequest.Partition(0, List.of())))))
+                                .build(),
+                        group(READ),
+                        topic(READ)),
+                // Its topics are checked only within a session, as ShareFetch's are.
+                row(
+                        "ShareAcknowledge",
+                        (topic, version) -> ShareAcknowledgeRequest.builder()
+                                .groupId("queue")
+                                .memberId("m")
+                                .shareSessionEpoch(1)
+                                .build(),
+                        group(READ)),
                 row(
                         "ListOffsets",
                         (topic, version) -> ListOffsetsRequest.builder()

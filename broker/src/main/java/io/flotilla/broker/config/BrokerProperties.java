@@ -349,6 +349,12 @@ public final class BrokerProperties {
                             LogProperties.PRODUCER_ID_EXPIRATION_MS)),
             new Section("Defaults and bounds of group configuration", GroupKeys.brokerProperties()),
             new Section(
+                    "Share sessions and dead letters",
+                    List.of(
+                            ShareProperties.MAX_SESSIONS,
+                            ShareProperties.DEAD_LETTER_PREFIX,
+                            ShareProperties.DEAD_LETTER_AUTO_CREATE)),
+            new Section(
                     "Share coordinator",
                     List.of(
                             ShareCoordinatorProperties.PARTITIONS,

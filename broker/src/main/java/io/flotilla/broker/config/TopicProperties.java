@@ -201,6 +201,10 @@ public final class TopicProperties {
                     + " replica; each fetch costs the leader a round of messages with a majority, which fetches"
                     + " at the same time share, and fails where no leader can be reached."));
 
+    public static final TopicProperty<Boolean> DEAD_LETTERS = effective(bool("errors.deadletterqueue.group.enable")
+            .byDefault("false")
+            .doc("Allow share groups to use this topic as their dead-letter topic."));
+
     // Durability
 
     public static final TopicProperty<Boolean> WRITE_CACHING = effective(
@@ -310,6 +314,7 @@ public final class TopicProperties {
             TIMESTAMP_BEFORE_MAX_MS,
             TIMESTAMP_AFTER_MAX_MS,
             FOLLOWER_READ,
+            DEAD_LETTERS,
             WRITE_CACHING,
             MIN_INSYNC_REPLICAS,
             FLUSH_MESSAGES,

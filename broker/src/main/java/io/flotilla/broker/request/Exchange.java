@@ -49,7 +49,7 @@ final class Exchange {
     }
 
     boolean isFetch() {
-        return route.api() == ApiKey.FETCH;
+        return route.api() == ApiKey.FETCH || route.api() == ApiKey.SHARE_FETCH;
     }
 
     boolean isProduce() {

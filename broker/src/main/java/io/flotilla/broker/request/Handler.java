@@ -56,6 +56,9 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
      */
     CompletableFuture<R> handle(RequestContext context, Q request);
 
+    /** A connection has closed, whether or not it used this API. Called on its loop; its last requests may still be running. */
+    default void disconnected(long connectionId) {}
+
     /** Like {@link #handle}, but whatever that throws comes back as a failed future: the request must be answered. */
     default CompletableFuture<R> attempt(RequestContext context, Q request) {
         try {

@@ -74,6 +74,11 @@ public final class HandlerTable {
                 .toList();
     }
 
+    /** Tells all handlers that a connection has closed. */
+    void disconnected(long connectionId) {
+        routes.values().forEach(route -> route.disconnected(connectionId));
+    }
+
     /** For what is logged of requests and who makes them. */
     LogThrottle logThrottle() {
         return logThrottle;

@@ -98,6 +98,7 @@ final class KafkaConnection implements ConnectionHandler {
         throttle.closed();
         LOG.debug("Connection {} with {} ended: {}", id, clientAddress, why.detail());
         startWaiting();
+        dispatcher.table().disconnected(id);
     }
 
     String clientAddress() {

@@ -68,6 +68,10 @@ public final class Route {
         return gatekeeper.pass(handler, access, context, request);
     }
 
+    void disconnected(long connectionId) {
+        handler.disconnected(connectionId);
+    }
+
     /** Whether this broker cannot authorize the request yet. */
     boolean isTooEarly(RequestContext context) {
         return gatekeeper.isTooEarly(access, context.principal());

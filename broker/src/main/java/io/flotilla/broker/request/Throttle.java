@@ -10,6 +10,7 @@ import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ShareFetchResponse;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +112,8 @@ final class Throttle {
         ApiMessage response = response(exchange, reply);
         if (response instanceof FetchResponse fetched) {
             pauseMs = Math.max(pauseMs, payer.record(QuotaKey.FETCH, recordBytes(fetched)));
+        } else if (response instanceof ShareFetchResponse fetched) {
+            pauseMs = Math.max(pauseMs, payer.record(QuotaKey.FETCH, recordBytes(fetched)));
         }
         // The controller has put the pause for mutations into its response, also if it is another broker.
         mute(Math.max(pauseMs, response == null ? 0 : response.throttleTimeMs()));
@@ -148,6 +151,13 @@ final class Throttle {
             }
         }
         return bytes;
+    }
+
+    private static long recordBytes(ShareFetchResponse response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToLong(partition -> partition.records().readableBytes())
+                .sum();
     }
 
     private void mute(long pauseMs) {

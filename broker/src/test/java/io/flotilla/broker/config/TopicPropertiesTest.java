@@ -39,6 +39,7 @@ class TopicPropertiesTest {
         assertThat(TopicProperties.all().keySet())
                 .filteredOn(name -> !List.of("write.caching", "follower.read").contains(name))
                 .filteredOn(name -> !name.endsWith(".throttled.replicas")) // Kafka's, though not its clients'
+                .filteredOn(name -> !name.startsWith("errors.deadletterqueue.")) // KIP-1191, after Kafka 4.3
                 .allSatisfy(name -> assertThat(kafkas).contains(name));
     }
 

@@ -3,6 +3,7 @@ package io.flotilla.log.fs;
 import io.netty.buffer.AbstractReferenceCountedByteBuf;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.ReadOnlyBufferException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.GatheringByteChannel;
 import java.nio.channels.ScatteringByteChannel;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -51,6 +53,33 @@ public final class FileBytes extends AbstractReferenceCountedByteBuf {
             parts[i] = new FileBytes(file, users, ranges[2 * i], Math.toIntExact(ranges[2 * i + 1]));
         }
         return parts.length == 1 ? parts[0] : Unpooled.wrappedBuffer(parts);
+    }
+
+    /** Whether the batches of a read are in a file: they are a result of {@link #of}. */
+    public static boolean areIn(ByteBuf batches) {
+        return batches instanceof FileBytes
+                || batches instanceof CompositeByteBuf parts
+                        && parts.numComponents() > 0
+                        && parts.component(0).unwrap() instanceof FileBytes;
+    }
+
+    /**
+     * Adds the bytes of a read between two indexes to a list, as buffers that the caller releases. Unlike a slice, what is in a file can
+     * still be sent from it.
+     */
+    public static void addRetainedPart(ByteBuf batches, int from, int to, List<ByteBuf> out) {
+        if (batches instanceof FileBytes whole) {
+            whole.users.incrementAndGet();
+            out.add(new FileBytes(whole.file, whole.users, whole.position + from, to - from));
+        } else if (batches instanceof CompositeByteBuf parts && areIn(parts)) {
+            for (int i = parts.toComponentIndex(from); i <= parts.toComponentIndex(to - 1); i++) {
+                ByteBuf part = parts.component(i).unwrap();
+                int start = parts.toByteIndex(i);
+                addRetainedPart(part, Math.max(0, from - start), Math.min(part.capacity(), to - start), out);
+            }
+        } else {
+            out.add(batches.retainedSlice(from, to - from));
+        }
     }
 
     /** The operating system's handle of the file, or null: then the bytes are to be read. */

@@ -128,7 +128,8 @@ public final class FrameEncoder {
 
         @Override
         public void accept(ByteBuf out, ByteBuf bytes) {
-            if (bytes.readableBytes() <= copiedBytes) {
+            // Read-only records may be in a file, and to copy them would block.
+            if (bytes.readableBytes() <= copiedBytes && !bytes.isReadOnly()) {
                 out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
                 bytes.release();
                 taken++;

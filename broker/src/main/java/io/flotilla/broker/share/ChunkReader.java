@@ -1,0 +1,175 @@
+package io.flotilla.broker.share;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.fs.FileBytes;
+import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the log for one share partition, with the reads that Fetch uses. It keeps the last chunk while it is in use, because the members
+ * take turns at the same records. Lives on the partition's loop.
+ */
+final class ChunkReader {
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private final Replica replica;
+    private final Executor blocking;
+    private final Runnable onRead;
+
+    private @Nullable Chunk chunk;
+
+    /** The isolation level of the chunk, or of the read in progress. */
+    private boolean readCommitted;
+
+    /** Reading from the chunk's start again would return no more. */
+    private boolean full;
+
+    /** Nobody has had the chunk yet, so it serves even if the log has grown since. */
+    private boolean fresh;
+
+    private boolean usedSinceTick;
+    private boolean reading;
+    private boolean closed;
+
+    /** Set from a failed read until the next tick; NONE if consumers need not hear of it. */
+    private @Nullable ErrorCode failure;
+
+    /** {@code onRead} runs after each read that {@link #get} could not wait for, and when reads resume after a failure. */
+    ChunkReader(Replica replica, Executor blocking, Runnable onRead) {
+        this.replica = replica;
+        this.blocking = blocking;
+        this.onRead = onRead;
+    }
+
+    /** Returns the offset at which a group's view of the log ends. */
+    long readableEnd(boolean committedOnly) {
+        return committedOnly ? replica.lastStableOffset() : replica.highWatermark();
+    }
+
+    /** Returns a chunk that holds a readable offset, valid until the next call. If there is none yet, {@link #obstacle} says why. */
+    @Nullable
+    Chunk get(long offset, Demand demand, boolean committedOnly) {
+        usedSinceTick = true;
+        if (chunk != null && (readCommitted != committedOnly || !serves(chunk, offset, demand))) {
+            drop();
+        }
+        if (chunk == null && !reading && failure == null) {
+            readCommitted = committedOnly;
+            read(offset);
+        }
+        fresh = false;
+        return chunk;
+    }
+
+    Acquired obstacle() {
+        if (failure == null) {
+            return Acquired.Later.READING;
+        }
+        return failure == ErrorCode.NONE ? Acquired.Later.WAITING : new Acquired.Failed(failure);
+    }
+
+    private boolean serves(Chunk candidate, long offset, Demand demand) {
+        return candidate.holds(offset)
+                && (fresh
+                        || full
+                        || candidate.end() >= readableEnd(readCommitted)
+                        || (candidate.end() - offset >= demand.maxRecords()
+                                && candidate.bytesFrom(offset) >= demand.minBytes()));
+    }
+
+    private void read(long offset) {
+        CompletableFuture<ReadResult> read =
+                readCommitted ? replica.readStable(offset, CHUNK_BYTES, true) : replica.read(offset, CHUNK_BYTES, true);
+        CompletableFuture<Outcome> indexed = read.thenCompose(result -> index(offset, result))
+                .exceptionally(thrown -> new Outcome(null, false, ErrorCode.KAFKA_STORAGE_ERROR));
+        if (indexed.isDone()) {
+            take(indexed.join());
+            return;
+        }
+        reading = true;
+        Futures.then(indexed, replica.loop(), outcome -> {
+            reading = false;
+            take(outcome);
+            onRead.run();
+        });
+    }
+
+    private record Outcome(@Nullable Chunk chunk, boolean full, ErrorCode error) {}
+
+    /** Runs in the turn that completes the read, so no compaction comes between the records and their aborted transactions. */
+    private CompletionStage<Outcome> index(long offset, ReadResult result) {
+        if (!(result instanceof ReadResult.Batches batches) || !batches.bytes().isReadable()) {
+            return CompletableFuture.completedFuture(new Outcome(null, false, errorOf(result)));
+        }
+        PartitionLog log = replica.log();
+        List<AbortedTransaction> aborted =
+                readCommitted ? log.abortedTransactions(offset, log.offsetAfter(batches.lastIndex())) : List.of();
+        Executor executor = FileBytes.areIn(batches.bytes()) ? blocking : Runnable::run;
+        return CompletableFuture.supplyAsync(
+                        () -> new Outcome(Chunk.of(offset, batches.bytes(), aborted), batches.full(), ErrorCode.NONE),
+                        executor)
+                .whenComplete((outcome, thrown) -> {
+                    if (thrown != null) {
+                        batches.bytes().release();
+                    }
+                });
+    }
+
+    private ErrorCode errorOf(ReadResult result) {
+        if (result instanceof ReadResult.Damaged damaged) {
+            replica.damaged(damaged.damage());
+            return replica.loss() == null ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE;
+        }
+        // Otherwise retention overtook the read or the replica closed, and the next attempt finds that out.
+        return result instanceof ReadResult.Unavailable ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE;
+    }
+
+    private void take(Outcome outcome) {
+        chunk = outcome.chunk();
+        full = outcome.full();
+        fresh = true;
+        usedSinceTick = true;
+        failure = chunk == null ? outcome.error() : null;
+        if (closed) {
+            drop();
+        }
+    }
+
+    /** Frees the chunk if it has nothing from an offset on. */
+    void dropBelow(long offset) {
+        if (chunk != null && chunk.end() <= offset) {
+            drop();
+        }
+    }
+
+    /** Frees an unused chunk, and allows reads again after a failure. */
+    void tick() {
+        if (!usedSinceTick) {
+            drop();
+        }
+        usedSinceTick = false;
+        if (failure != null) {
+            failure = null;
+            onRead.run();
+        }
+    }
+
+    void close() {
+        closed = true;
+        drop();
+    }
+
+    private void drop() {
+        if (chunk != null) {
+            chunk.release();
+            chunk = null;
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.flotilla.broker.share;
+
+import io.flotilla.broker.config.GroupConfig.Delivery;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.share.state.ShareStateStore;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * A share partition whose state is loaded: it hands out records, takes them back, and stores each change. Lives on the partition's loop.
+ */
+final class Deliveries {
+    private final String groupId;
+    private final Replica replica;
+    private final ShareServices services;
+    private final Runnable wake;
+    private final Window window;
+    private final Locks locks;
+    private final ChunkReader reader;
+    private final StateWrites writes;
+    private final DeadLetterMover deadLetters;
+
+    /** Writes in flight that will tell whether the window is still the stored one. Nothing goes out until they do. */
+    private int verifications;
+
+    private boolean closed;
+
+    /**
+     * Starts from a state that has a start offset.
+     *
+     * @param wake runs when a waiting member should try again
+     * @param onFailure runs when a write fails, which makes this object useless
+     */
+    Deliveries(
+            String groupId,
+            Replica replica,
+            ShareStateStore.Loaded loaded,
+            ShareServices services,
+            Runnable wake,
+            Consumer<Throwable> onFailure) {
+        this.groupId = groupId;
+        this.replica = replica;
+        this.services = services;
+        this.wake = wake;
+        this.window =
+                new Window(loaded.state(), services.configs().apply(groupId).deliveryLimit());
+        this.locks = new Locks(window, services.metrics());
+        this.reader = new ChunkReader(replica, services.blocking(), wake);
+        this.writes = new StateWrites(window, loaded.writer(), replica.loop(), this::committed, onFailure);
+        this.deadLetters = new DeadLetterMover(groupId, replica, window, services, this::changed);
+    }
+
+    Delivery config() {
+        return services.configs().apply(groupId);
+    }
+
+    /** Stores the window before anything more goes out. That fails if an administrator has reset or deleted the state. */
+    void verify() {
+        verifications++;
+        writes.store().thenRun(() -> verifications--);
+    }
+
+    Acquired acquire(Demand demand, Delivery config) {
+        if (window.skip(window.start(), replica.logStartOffset() - 1)) {
+            writes.store();
+        }
+        while (hasAcquirable(config)) {
+            long offset = window.nextAcquirable();
+            Chunk chunk = reader.get(offset, demand, config.readCommitted());
+            if (chunk == null) {
+                return reader.obstacle();
+            }
+            if (chunk.end() >= reader.readableEnd(config.readCommitted())
+                    && chunk.bytesFrom(offset) < demand.minBytes()) {
+                break;
+            }
+            Acquisition acquisition = new Acquisition(window, chunk, demand, config);
+            Acquired.Records records = acquisition.run(offset, Locks.deadline(now(), config), replica.term());
+            reader.dropBelow(window.nextAcquirable());
+            if (acquisition.hasSkipped()) {
+                writes.store();
+            }
+            if (records != null) {
+                services.metrics().acquired().add(records.count());
+                return records;
+            }
+            if (!acquisition.hasSkipped()) {
+                break;
+            }
+        }
+        return Acquired.Later.WAITING;
+    }
+
+    private boolean hasAcquirable(Delivery config) {
+        long offset = window.nextAcquirable();
+        return verifications == 0
+                && offset < reader.readableEnd(config.readCommitted())
+                && (offset < window.end() || window.unfinished() < config.maxLocks());
+    }
+
+    /** Wakes the waiting members if there is something for them, and returns whether there is. */
+    boolean offer() {
+        boolean acquirable = hasAcquirable(config());
+        if (acquirable) {
+            wake.run();
+        }
+        return acquirable;
+    }
+
+    /** Completes once the acknowledgements are committed. Renewals alone write nothing. */
+    CompletionStage<AcknowledgeResult> acknowledge(String memberId, List<Acknowledgement> acknowledgements) {
+        AcknowledgeResult result = locks.acknowledge(memberId, acknowledgements, config(), now());
+        if (result.error() != ErrorCode.NONE
+                || acknowledgements.stream().allMatch(ack -> ack.type() == Acknowledgement.Type.RENEW)) {
+            return CompletableFuture.completedFuture(result);
+        }
+        return changed().thenApply(AcknowledgeResult::of);
+    }
+
+    void release(String memberId) {
+        if (locks.release(memberId, config())) {
+            changed();
+        }
+    }
+
+    /** Expires locks and retries what failed. Returns the nanoseconds until the next lock expires, as {@link Locks#nanosToExpiry}. */
+    long tick() {
+        if (locks.expire(now(), config())) {
+            changed();
+        }
+        reader.tick();
+        deadLetters.tick();
+        return locks.nanosToExpiry(now());
+    }
+
+    /** Whether the stored state is all there is to know. */
+    boolean isIdle() {
+        return writes.isIdle() && deadLetters.isIdle() && locks.nanosToExpiry(now()) == Long.MAX_VALUE;
+    }
+
+    /** Writes that were requested still complete; the store fences them once anybody reads the state again. */
+    void close() {
+        closed = true;
+        reader.close();
+    }
+
+    private CompletionStage<ErrorCode> changed() {
+        CompletionStage<ErrorCode> stored = writes.store();
+        offer();
+        return stored;
+    }
+
+    private void committed() {
+        if (!closed) {
+            deadLetters.move();
+            offer();
+        }
+    }
+
+    private long now() {
+        return services.clock().nanoTime();
+    }
+}

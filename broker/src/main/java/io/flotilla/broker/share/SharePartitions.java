@@ -1,0 +1,93 @@
+package io.flotilla.broker.share;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.share.state.ShareKey;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The share partitions that this broker serves. Methods that take a replica run on its loop, the others on any thread. */
+public final class SharePartitions {
+    private final ShareServices services;
+    private final ConcurrentHashMap<ShareKey, SharePartition> open = new ConcurrentHashMap<>();
+
+    public SharePartitions(ShareServices services) {
+        this.services = services;
+    }
+
+    /**
+     * Locks records for a member. A deposed leader may not know that its successor has finished them, so the caller must confirm the
+     * leadership before it sends them.
+     *
+     * @param watcher runs once on the replica's loop after {@link Acquired.Later}, unless the member has tried again. It must only
+     *     submit a task
+     */
+    public Acquired acquire(Replica replica, String groupId, Demand demand, Runnable watcher) {
+        SharePartition partition = find(replica, groupId);
+        if (partition == null) {
+            if (!replica.isLeading()) {
+                return new Acquired.Failed(replica.unavailable());
+            }
+            ShareKey key = new ShareKey(groupId, replica.id());
+            partition = new SharePartition(key, replica, services, closed -> open.remove(key, closed));
+            open.put(key, partition);
+            partition.start();
+        }
+        return partition.acquire(demand, watcher);
+    }
+
+    /** Notices a reset or deletion of the group's state, which nobody announces. For when a member starts to read a partition. */
+    public void verify(Replica replica, String groupId) {
+        SharePartition partition = find(replica, groupId);
+        if (partition != null) {
+            partition.verify();
+        }
+    }
+
+    /**
+     * Applies acknowledgements, and completes on the replica's loop once they are committed or refused. Unless all are renewals,
+     * success also proves that no later leader had served the group when they arrived.
+     *
+     * @param acknowledgements at least one; ascending and disjoint
+     */
+    public CompletionStage<AcknowledgeResult> acknowledge(
+            Replica replica, String groupId, String memberId, List<Acknowledgement> acknowledgements) {
+        SharePartition partition = find(replica, groupId);
+        if (partition != null) {
+            return partition.acknowledge(memberId, acknowledgements);
+        }
+        return CompletableFuture.completedFuture(
+                replica.isLeading()
+                        ? Locks.notHeld(acknowledgements.get(0))
+                        : AcknowledgeResult.of(replica.unavailable()));
+    }
+
+    /** Releases all locks of a member, after the tasks that the partitions' loops already have. */
+    public void release(String groupId, String memberId) {
+        open.forEach((key, partition) -> {
+            if (key.groupId().equals(groupId)) {
+                partition.replica().loop().execute(() -> partition.release(memberId));
+            }
+        });
+    }
+
+    /** Returns how long a group's locks last now, in milliseconds. */
+    public int lockDurationMs(String groupId) {
+        return services.configs().apply(groupId).lockDurationMs();
+    }
+
+    public int size() {
+        return open.size();
+    }
+
+    private @Nullable SharePartition find(Replica replica, String groupId) {
+        SharePartition partition = open.get(new ShareKey(groupId, replica.id()));
+        if (partition != null && !partition.isCurrent()) {
+            partition.close();
+            return null;
+        }
+        return partition;
+    }
+}

@@ -1,0 +1,24 @@
+package io.flotilla.broker.share;
+
+import io.flotilla.broker.config.GroupConfig.Delivery;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.share.deadletter.DeadLetterWriter;
+import io.flotilla.broker.share.state.ShareStateStore;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * What all share partitions of a broker use. Thread-safe.
+ *
+ * @param configs returns the current configuration of a group id
+ * @param blocking runs file reads
+ */
+public record ShareServices(
+        ShareStateStore store,
+        Function<String, Delivery> configs,
+        DeadLetterWriter deadLetters,
+        Clock clock,
+        Executor blocking,
+        ShareMetrics metrics,
+        LogThrottle logThrottle) {}

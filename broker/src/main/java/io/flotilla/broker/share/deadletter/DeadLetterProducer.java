@@ -1,0 +1,145 @@
+package io.flotilla.broker.share.deadletter;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.ShareProperties;
+import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.controller.client.TopicCreator;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.metadata.LeaderTable;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ProduceResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Produces dead letters as the broker. Consumers need no right on the dead-letter topic, so two guards keep them from writing to just any
+ * topic this way: the prefix of its name, and a setting of the topic itself. Thread-safe.
+ */
+public final class DeadLetterProducer implements DeadLetterWriter {
+    private static final int READ_BYTES = 1 << 20;
+    private static final int TIMEOUT_MS = 5_000;
+    private static final String ENABLE = TopicProperties.DEAD_LETTERS.name();
+
+    private final BrokerConfig config;
+    private final MetadataCache metadata;
+    private final LeaderTable leaders;
+    private final TopicCreator creator;
+    private final Channel channel;
+    private final Clock clock;
+
+    /** Sends a Produce to any broker, this one included. */
+    public interface Channel {
+        CompletableFuture<ProduceResponse> produce(int brokerId, ProduceRequest request);
+    }
+
+    public DeadLetterProducer(
+            BrokerConfig config,
+            MetadataCache metadata,
+            LeaderTable leaders,
+            TopicCreator creator,
+            Channel channel,
+            Clock clock) {
+        this.config = config;
+        this.metadata = metadata;
+        this.leaders = leaders;
+        this.creator = creator;
+        this.channel = channel;
+        this.clock = clock;
+    }
+
+    @Override
+    public CompletionStage<Integer> write(
+            String groupId, Replica source, List<DeadLetter> letters, String topic, boolean copy) {
+        MetadataImage image = metadata.image();
+        String prefix = config.get(ShareProperties.DEAD_LETTER_PREFIX);
+        if (!topic.startsWith(prefix)) {
+            return failure(
+                    "its name must start with '" + prefix + "' (" + ShareProperties.DEAD_LETTER_PREFIX.name() + ")");
+        }
+        TopicInfo target = image.topic(topic);
+        if (target == null) {
+            return create(topic);
+        }
+        ConfigLayers layers =
+                new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
+        if (!TopicProperties.DEAD_LETTERS.value(target.configs(), layers)) {
+            return failure("the topic needs " + ENABLE + "=true");
+        }
+        TopicInfo sourceTopic = image.topic(source.id().topicId());
+        if (sourceTopic == null) {
+            return failure("the source topic was deleted");
+        }
+        int maxBytes = Math.min(
+                TopicProperties.MAX_MESSAGE_BYTES.value(target.configs(), layers),
+                TopicProperties.SEGMENT_BYTES.value(target.configs(), layers));
+        DeadLetterBatch.Origin origin = new DeadLetterBatch.Origin(
+                groupId, sourceTopic.name(), source.id().partition());
+        PartitionId partition = new PartitionId(target.id(), origin.partition() % target.partitions());
+        long first = letters.get(0).offset();
+        long copyFrom = copy ? source.logStartOffset() : Long.MAX_VALUE;
+        CompletableFuture<ByteBuf> originals = first < copyFrom
+                ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER)
+                : source.readCommitted(first, READ_BYTES);
+        return originals.thenCompose(records -> {
+            try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, clock.millis())) {
+                batch.addBelow(copyFrom);
+                batch.addCopies(records, source.limits().maxDecompressedBytes());
+                return produce(partition, batch.build(), batch.count());
+            } finally {
+                records.release();
+            }
+        });
+    }
+
+    /** Always fails, and the next attempt finds the topic. */
+    private CompletionStage<Integer> create(String topic) {
+        if (!config.get(ShareProperties.DEAD_LETTER_AUTO_CREATE)) {
+            return failure("the topic does not exist; create it with " + ENABLE + "=true");
+        }
+        CreateTopicsRequest.Topic request = CreateTopicsRequest.Topic.builder()
+                .name(topic)
+                .numPartitions(-1)
+                .replicationFactor((short) -1)
+                .configs(List.of(new CreateTopicsRequest.Config(ENABLE, "true")))
+                .build();
+        return creator.create(List.of(request)).thenCompose(results -> failure("the topic is being created"));
+    }
+
+    private CompletionStage<Integer> produce(PartitionId partition, ByteBuf batch, int count) {
+        LeaderTable.Leader leader = leaders.leader(partition);
+        if (leader == null) {
+            return failure("partition " + partition.partition() + " has no leader");
+        }
+        ProduceRequest request = ProduceRequest.builder()
+                .acks((short) -1)
+                .timeoutMs(TIMEOUT_MS)
+                .topicData(List.of(ProduceRequest.Topic.builder()
+                        .topicId(partition.topicId())
+                        .partitionData(List.of(new ProduceRequest.Partition(partition.partition(), batch)))
+                        .build()))
+                .build();
+        return channel.produce(leader.brokerId(), request).thenCompose(response -> {
+            ProduceResponse.Partition answer =
+                    response.responses().get(0).partitionResponses().get(0);
+            ErrorCode error = ErrorCode.of(answer.errorCode());
+            return error == ErrorCode.NONE
+                    ? CompletableFuture.completedFuture(count)
+                    : failure(error + ": " + (answer.errorMessage() == null ? error.message() : answer.errorMessage()));
+        });
+    }
+
+    private static CompletionStage<Integer> failure(String problem) {
+        return CompletableFuture.failedFuture(new IllegalStateException(problem));
+    }
+}
