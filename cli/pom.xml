@@ -15,6 +15,7 @@
     <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- Only to read the JSON that commands print. -->

@@ -18,7 +18,8 @@ class ManualTest {
     private static final int MAX_WORDS = 4_000;
     private static final Path README = Path.of("..", "README.md");
     private static final Path DOCS = Path.of("..", "docs");
-    private static final Path GENERATED_REFERENCE = DOCS.resolve("configuration.md");
+    private static final List<Path> GENERATED_REFERENCES =
+            List.of(DOCS.resolve("configuration.md"), DOCS.resolve("commands.md"));
 
     private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
@@ -33,7 +34,7 @@ class ManualTest {
     }
 
     static Stream<Path> writtenPages() throws IOException {
-        return pages().stream().filter(page -> !page.equals(GENERATED_REFERENCE));
+        return pages().stream().filter(page -> !GENERATED_REFERENCES.contains(page));
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -33,24 +34,24 @@ final class AclCommand implements Runnable {
             description =
                     "List the ACLs that match the options. A resource's name also matches the prefixes and wildcards"
                             + " that cover it.")
-    void list(@Mixin BootstrapOption cluster, @Mixin AclOptions options) {
+    void list(
+            @Mixin BootstrapOption cluster,
+            @Mixin AclOptions options,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
         List<Filter> filters = options.listingFilters();
         try (KafkaClient client = cluster.connect()) {
             Acls acls = new Acls(client);
-            print(filters.stream().flatMap(filter -> acls.list(filter).stream()).toList());
+            print(filters.stream().flatMap(filter -> acls.list(filter).stream()).toList(), json);
         }
     }
 
-    @Command(
-            name = "create",
-            description = "Allow or deny a user operations on resources.",
-            footer = {"", "Example: flotilla acl create --user bob --consumer --topic orders --group billing"})
+    @Command(name = "create", description = "Allow or deny a user operations on resources.")
     void create(@Mixin BootstrapOption cluster, @Mixin AclOptions options) {
         List<Creation> acls = options.creations();
         try (KafkaClient client = cluster.connect()) {
             new Acls(client).create(acls);
             spec.commandLine().getOut().println("Created:");
-            print(acls);
+            print(acls, false);
         }
     }
 
@@ -66,19 +67,19 @@ final class AclCommand implements Runnable {
                 throw new CommandException("no ACL matches; `flotilla acl list` shows all ACLs");
             }
             spec.commandLine().getOut().println("Deleted:");
-            print(deleted);
+            print(deleted, false);
         }
     }
 
-    private void print(List<Creation> acls) {
-        Table table = new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "NAME", "PATTERN", "HOST");
+    private void print(List<Creation> acls, boolean json) {
+        Listing listing = new Listing("principal", "permission", "operation", "resource", "name", "pattern", "host");
         acls.stream()
                 .distinct()
                 .sorted(Comparator.comparing(Creation::principal)
                         .thenComparingInt(Creation::resourceType)
                         .thenComparing(Creation::resourceName)
                         .thenComparingInt(Creation::operation))
-                .forEach(acl -> table.row(
+                .forEach(acl -> listing.row(
                         acl.principal(),
                         acl.permissionType() == AclOptions.DENY ? "DENY" : "ALLOW",
                         Operation.of(acl.operation()),
@@ -86,6 +87,6 @@ final class AclCommand implements Runnable {
                         acl.resourceName(),
                         acl.resourcePatternType() == AclOptions.PREFIXED ? "PREFIXED" : "LITERAL",
                         acl.host()));
-        table.print(spec.commandLine().getOut());
+        listing.print(spec.commandLine().getOut(), json);
     }
 }

@@ -5,23 +5,23 @@ import io.flotilla.client.Fetcher;
 import io.flotilla.client.GroupMember;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.KafkaClient;
+import io.flotilla.client.Offsets;
+import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
 import io.flotilla.client.Topics;
 import io.flotilla.wire.record.Record;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "consume",
         description = {
-            "Print a topic's records: those to come, unless told where to begin. Ends with Ctrl-C, or as asked.",
+            "Print the records of topics: those to come, unless told where to begin. Ends with Ctrl-C, or as asked.",
             "With --group, as a member of a consumer group: from where the group stopped, and committing offsets.",
             "While no cluster answers it waits, and says so."
         },
@@ -50,13 +50,22 @@ final class ConsumeCommand implements Runnable {
     @Mixin
     private BootstrapOption cluster;
 
-    @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
-    private String topic;
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics' names.")
+    private List<String> topics;
 
     @Option(
             names = "--from-beginning",
             description = "Begin with the oldest record; in a group, where it has no offset yet.")
     private boolean fromBeginning;
+
+    @Option(
+            names = "--from-time",
+            paramLabel = "TIME",
+            description = "Likewise, with the first record of this time or later: " + TimeArgument.FORMS + ".")
+    private Instant fromTime;
+
+    @Option(names = "--last", paramLabel = "N", description = "Likewise, N offsets before the end of each partition.")
+    private Long last;
 
     @Option(names = "--partition", paramLabel = "N", description = "Only this partition.")
     private Integer partition;
@@ -85,6 +94,11 @@ final class ConsumeCommand implements Runnable {
             description = "End after so many records.")
     private Long maxMessages;
 
+    @Option(
+            names = {"-e", "--until-end"},
+            description = "End after the records that exist now.")
+    private boolean untilEnd;
+
     @Option(names = "--timeout-ms", paramLabel = "MS", description = "End when no record came for so long.")
     private Long timeoutMs;
 
@@ -95,7 +109,11 @@ final class ConsumeCommand implements Runnable {
             description = {"How to print a record: " + RecordFormat.LETTERS + ".", "(default: %%s\\n)"})
     private String pattern;
 
-    private RecordFormat format;
+    @Option(names = "--json", description = "Print each record as a line of JSON, which `produce --json` reads.")
+    private boolean json;
+
+    private RecordFormat.Part format;
+    private boolean reachedEnd;
     private OutputStream out;
     private volatile boolean stopping;
     private boolean waiting;
@@ -129,7 +147,7 @@ final class ConsumeCommand implements Runnable {
                 Runtime.getRuntime().removeShutdownHook(onInterrupt);
             }
         }
-        if (!stopping && maxMessages != null && printed < maxMessages) {
+        if (!stopping && !reachedEnd && maxMessages != null && printed < maxMessages) {
             throw new CommandException(
                     "only " + printed + " of " + maxMessages + " records came before --timeout-ms was over");
         }
@@ -146,28 +164,43 @@ final class ConsumeCommand implements Runnable {
     }
 
     private void checkUsage() {
-        require(offset == null || partition != null, "--offset needs --partition");
-        require(offset == null || !fromBeginning, "--offset and --from-beginning exclude each other");
-        require(group == null || partition == null, "--group and --partition exclude each other: the group assigns");
-        require(offset == null || offset >= 0, "--offset must be 0 or more");
-        require(maxMessages == null || maxMessages > 0, "--max-messages must be 1 or more");
-        require(timeoutMs == null || timeoutMs > 0, "--timeout-ms must be 1 or more");
+        Usage usage = new Usage(spec);
+        usage.require(offset == null || partition != null, "--offset needs --partition");
+        usage.requireAtMostOne("--offset", "--from-beginning", "--from-time", "--last");
+        usage.requireAtMostOne("--format", "--json");
+        usage.require(
+                group == null || partition == null, "--group and --partition exclude each other: the group assigns");
+        usage.require(group == null || !untilEnd, "--group and --until-end exclude each other; use --timeout-ms");
+        usage.require(offset == null || offset >= 0, "--offset must be 0 or more");
+        usage.require(last == null || last > 0, "--last must be 1 or more");
+        usage.require(maxMessages == null || maxMessages > 0, "--max-messages must be 1 or more");
+        usage.require(timeoutMs == null || timeoutMs > 0, "--timeout-ms must be 1 or more");
+        usage.require(
+                !untilEnd || !(start() instanceof Position.End),
+                "--until-end needs --from-beginning, --from-time, --last or --offset");
+        topics = topics.stream().distinct().toList();
         try {
-            format = new RecordFormat(pattern, topic);
+            format = json ? RecordJson::write : new RecordFormat(pattern)::write;
         } catch (IllegalArgumentException e) {
-            require(false, "--format: " + e.getMessage());
+            usage.require(false, "--format: " + e.getMessage());
         }
     }
 
-    private void require(boolean right, String message) {
-        if (!right) {
-            throw new ParameterException(spec.commandLine(), message);
+    private Position start() {
+        if (offset != null) {
+            return new Position.Offset(offset);
         }
+        if (fromTime != null) {
+            return new Position.Time(fromTime);
+        }
+        if (last != null) {
+            return new Position.Last(last);
+        }
+        return fromBeginning ? new Position.Start() : new Position.End();
     }
 
     private void readInGroup(KafkaClient client) {
-        long start = fromBeginning ? Topics.EARLIEST : Topics.LATEST;
-        try (GroupMember member = new GroupMember(client, group, topic, isolation, start, this::warn);
+        try (GroupMember member = new GroupMember(client, group, topics, isolation, start(), this::warn);
                 PatientOutput patient = new PatientOutput(stdout, member::stayAlive)) {
             out = new BufferedOutputStream(patient);
             member.ensureJoined();
@@ -205,14 +238,20 @@ final class ConsumeCommand implements Runnable {
 
     private void readAlone(KafkaClient client) {
         out = new BufferedOutputStream(stdout);
-        Fetcher fetcher = new Fetcher(client, topic, isolation);
-        fetcher.assign(positions(client, fetcher));
+        Fetcher fetcher = new Fetcher(client, topics, isolation);
+        List<Integer> numbers = partition == null ? List.of() : List.of(partition);
+        List<TopicPartition> partitions = topics.stream()
+                .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
+                .toList();
+        fetcher.assign(new Offsets(client).at(partitions, start(), isolation));
+        if (untilEnd) {
+            fetcher.stopAt(new Offsets(client).at(partitions, new Position.End(), isolation));
+        }
         lastPrinted = System.nanoTime();
-        Topics topics = new Topics(client);
         boolean isOffsetGood = offset == null;
-        while (goOn()) {
+        while (goOn() && !fetcher.isDone()) {
             if (isOffsetGood) {
-                fetcher.pollNearest(this::print, topics, this::warn);
+                fetcher.pollNearest(this::print, this::warn);
             } else {
                 fetcher.poll(this::print);
                 isOffsetGood = true;
@@ -220,22 +259,7 @@ final class ConsumeCommand implements Runnable {
             flush();
             answered();
         }
-    }
-
-    private SortedMap<Integer, Long> positions(KafkaClient client, Fetcher fetcher) {
-        if (partition != null && !fetcher.partitions().contains(partition)) {
-            throw new CommandException(topic + " has no partition " + partition + "; it has "
-                    + fetcher.partitions().size() + ", counted from 0");
-        }
-        if (offset != null) {
-            return new TreeMap<>(Map.of(partition, offset));
-        }
-        SortedMap<Integer, Long> positions =
-                new Topics(client).offsets(topic, fromBeginning ? Topics.EARLIEST : Topics.LATEST, isolation);
-        if (partition != null) {
-            positions.keySet().retainAll(Set.of(partition));
-        }
-        return positions;
+        reachedEnd = fetcher.isDone();
     }
 
     private boolean goOn() {
@@ -244,7 +268,7 @@ final class ConsumeCommand implements Runnable {
         return !stopping && !timedOut && (maxMessages == null || printed < maxMessages);
     }
 
-    private boolean print(int fromPartition, Record record) {
+    private boolean print(TopicPartition fromPartition, Record record) {
         try {
             format.write(fromPartition, record, out);
         } catch (IOException e) {

@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
@@ -45,6 +47,7 @@ import picocli.CommandLine.Spec;
             AclCommand.class,
             QuotaCommand.class,
             LogCommand.class,
+            CompletionCommand.class,
             VersionCommand.class,
             WarmUpCommand.class,
             CommandLine.HelpCommand.class
@@ -61,13 +64,25 @@ public final class Flotilla implements Runnable {
     }
 
     /** Runs one command and returns its exit code; the way in for tests too. */
-    static int run(InputStream in, OutputStream out, OutputStream err, String... args) {
+    public static int run(InputStream in, OutputStream out, OutputStream err, String... args) {
         Output output = new Output(out);
+        CommandLine command = commandLine(in, output, err);
+        int exitCode = command.execute(withoutNestedHelp(args));
+        if (output.problem() != null) {
+            command.getErr().println("flotilla: cannot write the output: " + output.problem());
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+        return exitCode;
+    }
+
+    /** Builds the tree of all commands. */
+    static CommandLine commandLine(InputStream in, Output output, OutputStream err) {
         CommandLine command = new CommandLine(new Flotilla(), new Commands(in, output))
                 .setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
                 .registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)
                 .registerConverter(PartitionName.class, PartitionName::of)
+                .registerConverter(Instant.class, new TimeArgument(Clock.systemDefaultZone()))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpWidth(100)
                 .setUsageHelpAutoWidth(false)
@@ -88,12 +103,8 @@ public final class Flotilla implements Runnable {
                         .description("As the version command.")
                         .build());
         addHelpOption(command);
-        int exitCode = command.execute(withoutNestedHelp(args));
-        if (output.problem() != null) {
-            command.getErr().println("flotilla: cannot write the output: " + output.problem());
-            return CommandLine.ExitCode.SOFTWARE;
-        }
-        return exitCode;
+        Examples.addTo(command);
+        return command;
     }
 
     /** Has {@code help topic create} mean {@code topic create --help}: picocli's own help goes no deeper than {@code topic}. */

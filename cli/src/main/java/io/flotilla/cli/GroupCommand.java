@@ -1,99 +1,135 @@
 package io.flotilla.cli;
 
+import io.flotilla.client.Configs;
+import io.flotilla.client.Group;
+import io.flotilla.client.GroupType;
 import io.flotilla.client.Groups;
 import io.flotilla.client.KafkaClient;
-import io.flotilla.client.Topics;
-import io.flotilla.wire.message.DescribeGroupsResponse;
-import io.flotilla.wire.message.ListGroupsResponse;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.io.PrintWriter;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code flotilla group}. */
-@Command(name = "group", description = "List and describe consumer groups.", synopsisSubcommandLabel = "COMMAND")
+@NullMarked
+@Command(
+        name = "group",
+        description = "List, describe, configure, seek and delete consumer, share and streams groups.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = GroupSeekCommand.class)
 final class GroupCommand implements Runnable {
     @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Say what to do: list or describe.");
+        throw new ParameterException(spec.commandLine(), "Say what to do: list, describe, alter, seek or delete.");
     }
 
     @Command(name = "list", description = "List the groups.")
-    void list(@Mixin BootstrapOption cluster) {
+    void list(
+            @Mixin BootstrapOption cluster,
+            @Option(names = "--type", paramLabel = "TYPE", description = "Only one of ${COMPLETION-CANDIDATES}.")
+                    @Nullable
+                    GroupType type,
+            @Option(names = "--lag", description = "Add each group's number of members and its total lag.") boolean lag,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
         try (KafkaClient client = cluster.connect()) {
-            Table table = new Table("GROUP", "STATE", "PROTOCOL");
-            for (ListGroupsResponse.Group group : new Groups(client).list()) {
-                table.row(group.groupId(), group.groupState(), group.protocolType());
-            }
-            table.print(spec.commandLine().getOut());
+            Groups groups = new Groups(client);
+            Listing listing = lag ? withLag(groups.describeAll(), type) : plain(groups.list(), type);
+            listing.print(out(), json);
         }
+    }
+
+    private static Listing plain(List<Groups.Listed> groups, @Nullable GroupType type) {
+        Listing listing = new Listing("group", "state", "protocol", "type");
+        for (Groups.Listed group : groups) {
+            if (type == null || type == group.type()) {
+                listing.row(group.id(), group.state(), emptyToNull(group.protocol()), group.type());
+            }
+        }
+        return listing;
+    }
+
+    private static Listing withLag(List<Group> groups, @Nullable GroupType type) {
+        Listing listing = new Listing("group", "state", "protocol", "type", "members", "lag");
+        for (Group group : groups) {
+            if (type == null || type == group.type()) {
+                listing.row(
+                        group.id(),
+                        group.state(),
+                        emptyToNull(group.protocol()),
+                        group.type(),
+                        group.members().size(),
+                        group.lag());
+            }
+        }
+        return listing;
     }
 
     @Command(
             name = "describe",
-            description =
-                    "Show a group's offsets, how far they lag behind, and who reads what; or, where it is not of consumers, its members.")
+            description = {
+                "Show a group's offsets, its lag, and which member reads what.",
+                "For a group that reads no partitions, such as Kafka Connect's workers, show its members."
+            })
     void describe(
-            @Mixin BootstrapOption cluster, @Parameters(paramLabel = "GROUP", description = "Its id.") String id) {
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "GROUP", description = "Its id.") String id,
+            @Option(names = "--members", description = "Show the members instead of the offsets.") boolean members,
+            @Option(names = "--settings", description = "Show the group's settings instead; it need not exist yet.")
+                    boolean settings,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
+        Usage.of(spec, "describe").requireAtMostOne("--members", "--settings");
         try (KafkaClient client = cluster.connect()) {
-            Groups.Group group = new Groups(client).describe(id);
-            boolean unknown = group.state().equals("Dead") && group.committed().isEmpty();
-            if (unknown) {
-                throw new CommandException("no group " + id + "; `flotilla group list` shows those there are");
+            if (settings) {
+                SettingOptions.listing(new Configs(client).describe(Configs.Resource.GROUP, id))
+                        .print(out(), json);
+                return;
             }
-            spec.commandLine()
-                    .getOut()
-                    .printf(
-                            "Group %s  state %s  members %d%n",
-                            id, group.state(), group.members().size());
-            Table table = group.isOfConsumers() ? offsets(group, new Topics(client)) : members(group);
-            table.print(spec.commandLine().getOut());
+            GroupFormat format = new GroupFormat(new Groups(client).describe(id));
+            if (json) {
+                out().println(format.json());
+            } else {
+                format.print(out(), members);
+            }
         }
     }
 
-    /** What they share out only they can read. */
-    private static Table members(Groups.Group group) {
-        Table table = new Table("MEMBER", "CLIENT", "HOST");
-        for (DescribeGroupsResponse.Member member : group.members()) {
-            table.row(member.memberId(), member.clientId(), member.clientHost());
+    @Command(name = "alter", description = "Change a group's settings, also before it exists.")
+    void alter(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "GROUP", description = "Its id.") String id,
+            @Mixin SettingOptions settings) {
+        Usage.of(spec, "alter")
+                .require(!settings.change().isEmpty(), "Say what to change: --config or --delete-config.");
+        try (KafkaClient client = cluster.connect()) {
+            new Configs(client).alter(Configs.Resource.GROUP, id, settings.change());
+            settings.print(out());
         }
-        return table;
     }
 
-    private static Table offsets(Groups.Group group, Topics topics) {
-        Table table = new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER", "HOST");
-        SortedSet<Groups.TopicPartition> partitions =
-                new TreeSet<>(group.committed().keySet());
-        partitions.addAll(group.owners().keySet());
-        Map<String, SortedMap<Integer, Long>> ends = new HashMap<>();
-        for (Groups.TopicPartition partition : partitions) {
-            Long end = ends.computeIfAbsent(partition.topic(), topic -> topics.offsets(topic, Topics.LATEST))
-                    .get(partition.partition());
-            Long committed = group.committed().get(partition);
-            DescribeGroupsResponse.Member owner = group.owners().get(partition);
-            table.row(
-                    partition.topic(),
-                    partition.partition(),
-                    orDash(committed),
-                    orDash(end),
-                    committed == null || end == null ? "-" : Math.max(0, end - committed),
-                    owner == null ? "-" : owner.memberId(),
-                    owner == null ? "-" : owner.clientHost());
+    @Command(name = "delete", description = "Delete a group that has no members, with its offsets.")
+    void delete(@Mixin BootstrapOption cluster, @Parameters(paramLabel = "GROUP", description = "Its id.") String id) {
+        try (KafkaClient client = cluster.connect()) {
+            new Groups(client).delete(id);
+            out().println("Deleted group " + id);
         }
-        return table;
     }
 
-    private static Object orDash(Object value) {
-        return value == null ? "-" : value;
+    private static @Nullable String emptyToNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
     }
 }

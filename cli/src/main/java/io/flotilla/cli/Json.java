@@ -2,15 +2,28 @@ package io.flotilla.cli;
 
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Writes JSON for other programs to read: maps, collections, strings, numbers, booleans and null. */
 final class Json {
+    /** The description of every {@code --json} option. */
+    static final String HELP = "Print JSON, for programs.";
+
     private static final String INDENT = "  ";
 
     private final StringBuilder out = new StringBuilder();
 
     private Json() {}
+
+    /** Builds an object from names and values in turn. It keeps their order, takes null values and can be added to. */
+    static Map<String, Object> object(Object... namesAndValues) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            object.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        }
+        return object;
+    }
 
     /** The value as text, indented, members in the map's order. */
     static String of(Object value) {

@@ -2,12 +2,17 @@ package io.flotilla.cli;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.KafkaClient;
+import io.flotilla.client.NewRecord;
 import io.flotilla.client.Producer;
 import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.RecordHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,6 +52,33 @@ final class ProduceCommand implements Runnable {
                             + " other lines without it are refused.")
     private String keySeparator;
 
+    @Option(
+            names = {"-Z", "--tombstones"},
+            description = "Write an empty value as null, which deletes its key from a compacted topic. Needs -k.")
+    private boolean tombstones;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "Add this header to every record; may be repeated.")
+    private List<String> headerOptions = new ArrayList<>();
+
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "Write to this partition (default: by the key's hash).")
+    private Integer partition;
+
+    @Option(
+            names = "--json",
+            description = "Each line is a record as `consume --json` prints it: value, and optionally key, headers and"
+                    + " timestamp. A null value is a tombstone; keyBase64 and valueBase64 carry bytes. The fields topic and"
+                    + " offset are ignored, and partition counts only with --keep-partitions.")
+    private boolean json;
+
+    @Option(names = "--keep-partitions", description = "With --json, write each record to the partition that it names.")
+    private boolean keepPartitions;
+
     @Option(names = "--raw", description = "Split the input at each LF, and change, skip or check nothing else.")
     private boolean raw;
 
@@ -59,11 +91,13 @@ final class ProduceCommand implements Runnable {
     private Acks acks;
 
     @Option(
-            names = "--compression",
+            names = {"-z", "--compression"},
             paramLabel = "CODEC",
             defaultValue = "none",
             description = "One of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Compression compression;
+
+    private final List<RecordHeader> headers = new ArrayList<>();
 
     ProduceCommand(InputStream in) {
         this.in = in;
@@ -100,13 +134,31 @@ final class ProduceCommand implements Runnable {
 
     @Override
     public void run() {
+        checkUsage();
         try (KafkaClient client = cluster.connect()) {
             LineReader lines = new LineReader(in, raw);
             // Before the topic is created, so that refused input leaves nothing behind.
             byte[] first = raw ? lines.next() : TextLines.first(lines);
+            if (first != null && json) {
+                parse(first, lines.count());
+            }
             produce(client, first, lines);
         } catch (IOException e) {
             throw unreadable(e);
+        }
+    }
+
+    private void checkUsage() {
+        Usage usage = new Usage(spec);
+        usage.requireAtMostOne("--json", "--key-separator");
+        usage.requireAtMostOne("--partition", "--keep-partitions");
+        usage.require(!tombstones || keySeparator != null, "--tombstones needs --key-separator");
+        usage.require(!keepPartitions || json, "--keep-partitions needs --json");
+        usage.require(partition == null || partition >= 0, "--partition must be 0 or more");
+        for (String header : headerOptions) {
+            int equals = header.indexOf('=');
+            usage.require(equals > 0, "--header takes NAME=VALUE, but was '" + header + "'");
+            headers.add(RecordHeader.of(header.substring(0, equals), header.substring(equals + 1)));
         }
     }
 
@@ -143,20 +195,48 @@ final class ProduceCommand implements Runnable {
     }
 
     private void add(Producer producer, byte[] line, long number) {
+        try {
+            NewRecord record = parse(line, number);
+            if (record != null) {
+                producer.add(record);
+            }
+        } catch (CommandException e) {
+            producer.flush();
+            throw e;
+        }
+    }
+
+    /** Returns the record of a line, or null for a blank line that is skipped. */
+    private NewRecord parse(byte[] line, long number) {
+        if (json) {
+            return TextLines.isBlank(line) ? null : parseJson(line, number);
+        }
         if (keySeparator == null) {
-            producer.add(null, line);
-            return;
+            return new NewRecord(null, line, headers, partition, null);
         }
         byte[] separator = keySeparator.replace("\\t", "\t").getBytes(StandardCharsets.UTF_8);
         int at = indexOf(separator, line);
         if (at < 0 && !raw && TextLines.isBlank(line)) {
-            return;
+            return null;
         }
         if (at < 0) {
-            producer.flush();
             throw new CommandException("line " + number + " has no key separator '" + keySeparator + "'");
         }
-        producer.add(Arrays.copyOf(line, at), Arrays.copyOfRange(line, at + separator.length, line.length));
+        byte[] value = Arrays.copyOfRange(line, at + separator.length, line.length);
+        return new NewRecord(
+                Arrays.copyOf(line, at), tombstones && value.length == 0 ? null : value, headers, partition, null);
+    }
+
+    private NewRecord parseJson(byte[] line, long number) {
+        try {
+            NewRecord read = RecordJson.read(line);
+            List<RecordHeader> all =
+                    Stream.concat(read.headers().stream(), headers.stream()).toList();
+            return new NewRecord(
+                    read.key(), read.value(), all, keepPartitions ? read.partition() : partition, read.timestamp());
+        } catch (IllegalArgumentException e) {
+            throw new CommandException("line " + number + " is not a JSON record: " + e.getMessage());
+        }
     }
 
     private static int indexOf(byte[] part, byte[] line) {

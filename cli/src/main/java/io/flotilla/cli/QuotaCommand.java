@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -87,23 +88,26 @@ final class QuotaCommand implements Runnable {
     }
 
     @Command(name = "list", description = "List all quotas, or those that match the options.")
-    void list(@Mixin BootstrapOption cluster, @Mixin EntityOptions entity) {
+    void list(
+            @Mixin BootstrapOption cluster,
+            @Mixin EntityOptions entity,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
         List<Entity> parts = entity.parts();
         try (KafkaClient client = cluster.connect()) {
-            Table table = new Table("ENTITY", "QUOTA", "VALUE");
+            Listing listing = new Listing("entity", "quota", "value");
             new Quotas(client)
                     .list(parts, false).stream()
                             .sorted(Comparator.comparing(QuotaCommand::entityOf))
                             .forEach(entry -> entry.values()
-                                    .forEach(quota -> table.row(entityOf(entry), quota.key(), plain(quota.value()))));
-            table.print(spec.commandLine().getOut());
+                                    .forEach(quota -> listing.row(
+                                            json ? fieldsOf(entry) : entityOf(entry),
+                                            quota.key(),
+                                            plain(quota.value()))));
+            listing.print(spec.commandLine().getOut(), json);
         }
     }
 
-    @Command(
-            name = "create",
-            description = "Create quotas, or change their values.",
-            footer = {"", "Example: flotilla quota create --user alice producer_byte_rate=1048576"})
+    @Command(name = "create", description = "Create quotas, or change their values.")
     void create(
             @Mixin BootstrapOption cluster,
             @Mixin EntityOptions entity,
@@ -147,6 +151,13 @@ final class QuotaCommand implements Runnable {
         }
     }
 
+    /** The entity's names by type; null stands for the default. */
+    private static Map<String, @Nullable String> fieldsOf(DescribeClientQuotasResponse.Entry entry) {
+        Map<String, @Nullable String> fields = new TreeMap<>();
+        entry.entity().forEach(part -> fields.put(part.entityType(), part.entityName()));
+        return fields;
+    }
+
     private static String entityOf(DescribeClientQuotasResponse.Entry entry) {
         return text(entry.entity().stream()
                 .map(part -> new Entity(part.entityType(), part.entityName()))
@@ -160,9 +171,10 @@ final class QuotaCommand implements Runnable {
                 .collect(Collectors.joining(","));
     }
 
-    private static String plain(double value) {
+    /** A number that prints without an exponent or trailing zeros. */
+    private static Object plain(double value) {
         return Double.isFinite(value)
-                ? BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()
+                ? new BigDecimal(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString())
                 : Double.toString(value);
     }
 }

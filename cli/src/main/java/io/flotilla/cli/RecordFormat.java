@@ -1,5 +1,6 @@
 package io.flotilla.cli;
 
+import io.flotilla.client.TopicPartition;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -15,16 +16,15 @@ final class RecordFormat {
     static final String LETTERS = "%%s value, %%k key, %%h headers, %%t topic, %%p partition, %%o offset,"
             + " %%T timestamp, \\n newline, \\t tab";
 
-    private final String topic;
     private final List<Part> parts = new ArrayList<>();
 
-    private interface Part {
-        void write(int partition, Record record, OutputStream out) throws IOException;
+    /** Writes a record, or a part of it. */
+    interface Part {
+        void write(TopicPartition partition, Record record, OutputStream out) throws IOException;
     }
 
     /** @throws IllegalArgumentException when the pattern has an unknown letter */
-    RecordFormat(String pattern, String topic) {
-        this.topic = topic;
+    RecordFormat(String pattern) {
         StringBuilder literal = new StringBuilder();
         for (int i = 0; i < pattern.length(); i++) {
             char c = pattern.charAt(i);
@@ -42,7 +42,7 @@ final class RecordFormat {
         addLiteral(literal);
     }
 
-    void write(int partition, Record record, OutputStream out) throws IOException {
+    void write(TopicPartition partition, Record record, OutputStream out) throws IOException {
         for (Part part : parts) {
             part.write(partition, record, out);
         }
@@ -74,8 +74,8 @@ final class RecordFormat {
             case 's' -> (partition, record, out) -> write(record.value(), out);
             case 'k' -> (partition, record, out) -> write(record.key(), out);
             case 'h' -> (partition, record, out) -> writeHeaders(record.headers(), out);
-            case 't' -> (partition, record, out) -> write(topic, out);
-            case 'p' -> (partition, record, out) -> write(Integer.toString(partition), out);
+            case 't' -> (partition, record, out) -> write(partition.topic(), out);
+            case 'p' -> (partition, record, out) -> write(Integer.toString(partition.partition()), out);
             case 'o' -> (partition, record, out) -> write(Long.toString(record.offset()), out);
             case 'T' -> (partition, record, out) -> write(Long.toString(record.timestamp()), out);
             default -> throw new IllegalArgumentException("unknown '%" + letter + "' in the format");

@@ -4,11 +4,13 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Rows of text under headings, each column as wide as its widest cell. */
 final class Table {
     private static final String GAP = "  ";
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -18,7 +20,13 @@ final class Table {
 
     /** Adds a row with as many cells as there are headings. */
     void row(Object... cells) {
-        rows.add(Stream.of(cells).map(Objects::toString).toList());
+        rows.add(Stream.of(cells).map(Objects::toString).map(Table::printable).toList());
+    }
+
+    /** Clients choose group and client ids, which must not steer the terminal or fake a row. */
+    private static String printable(String cell) {
+        return CONTROL.matcher(cell)
+                .replaceAll(match -> "\\\\x%02x".formatted((int) match.group().charAt(0)));
     }
 
     void print(PrintWriter out) {

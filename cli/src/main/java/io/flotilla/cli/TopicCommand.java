@@ -1,19 +1,14 @@
 package io.flotilla.cli;
 
+import io.flotilla.client.Configs;
 import io.flotilla.client.KafkaClient;
+import io.flotilla.client.TopicDetails;
 import io.flotilla.client.Topics;
 import io.flotilla.wire.message.CreateTopicsResponse;
-import io.flotilla.wire.message.MetadataResponse;
 import java.io.PrintWriter;
-import java.nio.ByteBuffer;
-import java.util.Base64;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,14 +18,19 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code flotilla topic}. */
-@Command(name = "topic", description = "Create, list, describe and delete topics.", synopsisSubcommandLabel = "COMMAND")
+@Command(
+        name = "topic",
+        description = "Create, list, describe, alter, trim and delete topics.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {TopicAlterCommand.class, TopicTrimCommand.class})
 final class TopicCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Say what to do: create, list, describe or delete.");
+        throw new ParameterException(
+                spec.commandLine(), "Say what to do: create, list, describe, alter, trim or delete.");
     }
 
     @Command(name = "create", description = "Create a topic.")
@@ -53,68 +53,75 @@ final class TopicCommand implements Runnable {
                             paramLabel = "NAME=VALUE",
                             description = "Topic configuration, such as retention.ms=3600000; may be repeated.")
                     Map<String, String> configs) {
-        requirePositive("--partitions", partitions, Integer.MAX_VALUE);
-        requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
+        Usage usage = Usage.of(spec, "create");
+        usage.requirePositive("--partitions", partitions, Integer.MAX_VALUE);
+        usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
         try (KafkaClient client = cluster.connect()) {
             CreateTopicsResponse.Topic created = new Topics(client)
                     .create(name, partitions, replicationFactor, configs == null ? new LinkedHashMap<>() : configs);
             out().printf(
                             "Created topic %s: %d partitions, replication factor %d%n",
                             name, created.numPartitions(), created.replicationFactor());
-            if (created.replicationFactor() == 2) {
-                spec.commandLine()
-                        .getErr()
-                        .println(
-                                "Warning: 2 replicas survive no failure, because a partition needs a majority of its replicas. Use 3 to survive one.");
-            }
+            warnOfTwoReplicas(created.replicationFactor(), spec);
+        }
+    }
+
+    static void warnOfTwoReplicas(int replicationFactor, CommandSpec command) {
+        if (replicationFactor == 2) {
+            command.commandLine()
+                    .getErr()
+                    .println(
+                            "Warning: 2 replicas survive no failure, because a partition needs a majority of its replicas. Use 3 to survive one.");
         }
     }
 
     @Command(name = "list", description = "List the topics, one name per line.")
     void list(
             @Mixin BootstrapOption cluster,
-            @Option(names = "--internal", description = "Also those that brokers use themselves.") boolean internal) {
+            @Option(names = "--internal", description = "Also those that brokers use themselves.") boolean internal,
+            @Option(
+                            names = {"-l", "--details"},
+                            description = "Add partitions, replication factor and the size of one copy.")
+                    boolean details,
+            @Option(names = "--json", description = "Print JSON with these details, for programs.") boolean json) {
         try (KafkaClient client = cluster.connect()) {
-            new Topics(client)
-                    .list().stream()
-                            .filter(topic -> internal || !topic.isInternal())
-                            .forEach(topic -> out().println(topic.name()));
+            Topics topics = new Topics(client);
+            if (!details && !json) {
+                topics.list().stream()
+                        .filter(topic -> internal || !topic.isInternal())
+                        .forEach(topic -> out().println(topic.name()));
+                return;
+            }
+            Listing listing = new Listing("topic", "partitions", "replicationFactor", "bytes");
+            for (TopicDetails topic : topics.details()) {
+                if (internal || !topic.internal()) {
+                    listing.row(topic.name(), topic.partitions().size(), topic.replicationFactor(), topic.bytes());
+                }
+            }
+            listing.print(out(), json);
         }
     }
 
     @Command(
             name = "describe",
-            description = "Show partitions, leaders, replicas and the configuration set on a topic.")
+            description = "Show a topic's own settings, and its partitions' leaders, replicas, offsets and sizes.")
     void describe(
-            @Mixin BootstrapOption cluster, @Parameters(paramLabel = "TOPIC", description = "Its name.") String name) {
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "TOPIC", description = "Its name.") String name,
+            @Option(names = "--settings", description = "Show all its settings instead, defaults included.")
+                    boolean allSettings,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
         try (KafkaClient client = cluster.connect()) {
-            Topics topics = new Topics(client);
-            print(topics.describe(name), topics.configs(name));
+            TopicDetails topic = new Topics(client).details(name);
+            List<Configs.Setting> settings = new Configs(client).describe(Configs.Resource.TOPIC, name);
+            if (allSettings) {
+                SettingOptions.listing(settings).print(out(), json);
+            } else if (json) {
+                out().println(new TopicFormat(topic, settings).json());
+            } else {
+                new TopicFormat(topic, settings).print(out());
+            }
         }
-    }
-
-    private void print(MetadataResponse.Topic topic, Map<String, String> configs) {
-        List<MetadataResponse.Partition> partitions = topic.partitions().stream()
-                .sorted(Comparator.comparingInt(MetadataResponse.Partition::partitionIndex))
-                .toList();
-        PrintWriter out = out();
-        out.printf(
-                "Topic %s  id %s  partitions %d  replication factor %d%n",
-                topic.name(),
-                base64(topic.topicId()),
-                partitions.size(),
-                partitions.isEmpty() ? 0 : partitions.get(0).replicaNodes().size());
-        configs.forEach((key, value) -> out.printf("Config %s=%s%n", key, value));
-        Table table = new Table("PARTITION", "LEADER", "EPOCH", "REPLICAS", "IN SYNC");
-        for (MetadataResponse.Partition partition : partitions) {
-            table.row(
-                    partition.partitionIndex(),
-                    partition.leaderId() < 0 ? "none" : partition.leaderId(),
-                    partition.leaderEpoch(),
-                    ids(partition.replicaNodes()),
-                    ids(partition.isrNodes()));
-        }
-        table.print(out);
     }
 
     @Command(name = "delete", description = "Delete a topic with all its records.")
@@ -134,26 +141,6 @@ final class TopicCommand implements Runnable {
             topics.delete(name);
             out().println("Deleted topic " + name);
         }
-    }
-
-    private void requirePositive(String option, Integer value, int max) {
-        if (value != null && (value < 1 || value > max)) {
-            CommandLine create = spec.commandLine().getSubcommands().get("create");
-            throw new ParameterException(create, option + " must be 1 to " + max + ", but was " + value);
-        }
-    }
-
-    private static String ids(List<Integer> ids) {
-        return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
-    }
-
-    /** As Kafka's tools write it. */
-    private static String base64(UUID id) {
-        byte[] bytes = ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(id.getMostSignificantBits())
-                .putLong(id.getLeastSignificantBits())
-                .array();
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
     private PrintWriter out() {

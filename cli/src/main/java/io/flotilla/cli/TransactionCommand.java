@@ -1,7 +1,7 @@
 package io.flotilla.cli;
 
-import io.flotilla.client.Groups.TopicPartition;
 import io.flotilla.client.KafkaClient;
+import io.flotilla.client.TopicPartition;
 import io.flotilla.client.Transactions;
 import io.flotilla.client.Transactions.Open;
 import io.flotilla.client.Transactions.Transaction;

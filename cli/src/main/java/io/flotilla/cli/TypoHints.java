@@ -10,7 +10,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @NullMarked
 final class TypoHints {
     private static final Set<String> DESTRUCTIVE =
-            Set.of("delete", "recover", "--clean", "--force", "--unsafe", "--yes");
+            Set.of("delete", "recover", "trim", "--all", "--clean", "--force", "--unsafe", "--yes");
     private static final int MAX_HINTS = 3;
 
     private TypoHints() {}

@@ -15,7 +15,6 @@ import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,17 +45,17 @@ final class UserCommand implements Runnable {
     }
 
     @Command(name = "list", description = "List the users and their mechanisms.")
-    void list(@Mixin BootstrapOption cluster) {
+    void list(@Mixin BootstrapOption cluster, @Option(names = "--json", description = Json.HELP) boolean json) {
         try (KafkaClient client = cluster.connect()) {
-            Table table = new Table("USER", "MECHANISMS");
+            Listing listing = new Listing("user", "mechanisms");
             new Users(client)
                     .list()
-                    .forEach((name, mechanisms) -> table.row(
+                    .forEach((name, mechanisms) -> listing.row(
                             name,
                             mechanisms.stream()
                                     .map(ScramMechanism::mechanismName)
-                                    .collect(Collectors.joining(","))));
-            table.print(spec.commandLine().getOut());
+                                    .toList()));
+            listing.print(spec.commandLine().getOut(), json);
         }
     }
 

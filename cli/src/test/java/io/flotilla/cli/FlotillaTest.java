@@ -16,7 +16,7 @@ class FlotillaTest extends CommandFixture {
     @CsvSource(delimiter = '|', textBlock = """
             ''                                       | Name a command.
             topik list                               | Did you mean: flotilla topic?
-            topic                                    | Say what to do: create, list, describe or delete.
+            topic                                    | Say what to do: create, list, describe, alter, trim or delete.
             topic create                             | Missing required parameter: 'TOPIC'
             topic create t --partitions 0            | --partitions must be 1 to 2147483647, but was 0
             topic create t --partitions many         | 'many' is not an int
@@ -51,7 +51,7 @@ class FlotillaTest extends CommandFixture {
             quota create producer_byte_rate=1        | Name whom the quota limits
             quota list --user a --default-user       | exclude each other
             cluster start --base-port 65000          | --base-port must be 1 to
-            partition                                | Say what to do: explain, recover or verify.
+            partition                                | Say what to do: explain, move, recover or verify.
             partition recover                        | Name the partitions, or say --all.
             partition recover --all orders-0         | Name the partitions, or say --all.
             partition recover --all --yes            | --yes needs --unsafe
@@ -59,7 +59,31 @@ class FlotillaTest extends CommandFixture {
             partition explain orders                 | 'orders' is not a partition; write TOPIC-N, such as orders-0
             partition explain orders-x               | 'orders-x' is not a partition
             partition explain -1                     | TOPIC-N
-            group                                    | Say what to do: list or describe.
+            group                                    | Say what to do: list, describe, alter, seek or delete.
+            group list --type queue                  | expected one of
+            group describe g --members --settings    | exclude each other
+            group alter g                            | Say what to change
+            group seek g                             | Give exactly one of --to-start, --to-end, --to-time, --to-offset.
+            group seek g --to-start --to-offset 1    | Give exactly one of
+            group seek g --to-offset -1              | --to-offset must be 0 or more
+            group seek g --to-time yesterday         | 'yesterday' is not a time; write 2026
+            group seek g --to-end --partition 0      | --partition needs --topic
+            group seek g --to-end --create share     | --create needs --topic
+            topic alter t                            | Say what to change
+            topic alter t -p 0                       | --partitions must be 1 to
+            topic alter t -c retention.ms            | KEY=VALUE
+            topic trim t                             | Give exactly one of --before-offset, --before-time, --all.
+            topic trim t --all=false                 | Give exactly one of
+            topic trim t --before-offset -1          | --before-offset must be 0 or more
+            partition move t-0                       | Give exactly one of --to, --cancel.
+            partition move t-0 --to 1,1              | --to names a broker twice
+            produce t -H name                        | --header takes NAME=VALUE
+            produce t --tombstones                   | --tombstones needs --key-separator
+            produce t --json -k :                    | exclude each other
+            produce t --keep-partitions              | --keep-partitions needs --json
+            consume t --last 3 --from-time 1h        | exclude each other
+            consume t --json -f %k                   | exclude each other
+            consume t --until-end                    | --until-end needs
             transaction                              | Say what to do: list, describe or abort.
             transaction list --state open            | 'open' is not a state; use Empty, Ongoing,
             transaction list --state Empty --partition t-0 | exclude each other
@@ -81,6 +105,7 @@ class FlotillaTest extends CommandFixture {
     @CsvSource({
         "topic delte t, delete",
         "topic details t, delete",
+        "topic trm t, trim",
         "partition recovr t-0, recover",
         "cluster start --clea, --clean",
         "topic delete t --forc, --force"

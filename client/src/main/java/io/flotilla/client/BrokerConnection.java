@@ -134,6 +134,10 @@ final class BrokerConnection implements AutoCloseable {
         write(request, versionOf(apiOf(request)));
     }
 
+    boolean offers(ApiKey api) {
+        return versions.containsKey(api);
+    }
+
     private short versionOf(ApiKey api) {
         // Brokers do not announce what only Flotilla knows.
         Short version = api.isPrivate() ? Short.valueOf(api.highestVersion()) : versions.get(api);

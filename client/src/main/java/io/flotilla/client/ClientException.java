@@ -54,6 +54,10 @@ public final class ClientException extends RuntimeException {
         return new ClientException(ErrorCode.UNKNOWN_SERVER_ERROR, message);
     }
 
+    static ClientException noSuchPartition(String topic, int partition, int partitions) {
+        return fatal(topic + " has no partition " + partition + "; it has " + partitions + ", counted from 0");
+    }
+
     /**
      * Does nothing when the code says that all is well.
      *

@@ -68,6 +68,13 @@ final class ConsumerProtocol {
         return partitions;
     }
 
+    /** Like {@link #assignment(byte[])}, as one list. */
+    static List<TopicPartition> assignedPartitions(byte[] bytes) {
+        return assignment(bytes).entrySet().stream()
+                .flatMap(topic -> topic.getValue().stream().map(number -> new TopicPartition(topic.getKey(), number)))
+                .toList();
+    }
+
     private static short version(ByteBuf in, short highest) {
         if (in.readableBytes() < Short.BYTES) {
             throw new MalformedMessageException("no version");

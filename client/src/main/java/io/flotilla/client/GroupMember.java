@@ -1,6 +1,5 @@
 package io.flotilla.client;
 
-import io.flotilla.client.Groups.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.flotilla.wire.message.HeartbeatResponse;
@@ -9,9 +8,6 @@ import io.flotilla.wire.message.JoinGroupResponse;
 import io.flotilla.wire.message.LeaveGroupRequest;
 import io.flotilla.wire.message.LeaveGroupResponse;
 import io.flotilla.wire.message.MetadataResponse;
-import io.flotilla.wire.message.OffsetCommitRequest;
-import io.flotilla.wire.message.OffsetCommitResponse;
-import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.SyncGroupResponse;
 import java.util.ArrayList;
@@ -24,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A member of a consumer group that reads one topic, by the classic protocol: join, sync, heartbeats between polls, commits
+ * A member of a consumer group that reads some topics, by the classic protocol: join, sync, heartbeats between polls, commits
  * every second. Elected leader, it assigns partitions by range. For one thread.
  */
 public final class GroupMember implements AutoCloseable {
@@ -39,12 +35,10 @@ public final class GroupMember implements AutoCloseable {
 
     private final KafkaClient client;
     private final Fetcher fetcher;
-    private final Topics topics;
-    private final Groups groups;
     private final String group;
-    private final String topicName;
+    private final List<String> topics;
     private final Isolation isolation;
-    private final long whereNothingCommitted;
+    private final Position whereNothingCommitted;
     private final Consumer<String> warnings;
 
     private int coordinator;
@@ -53,25 +47,23 @@ public final class GroupMember implements AutoCloseable {
     private boolean joined;
     private long lastHeartbeat;
     private long lastCommit;
-    private SortedMap<Integer, Long> committed = new TreeMap<>();
+    private SortedMap<TopicPartition, Long> committed = new TreeMap<>();
 
     /**
-     * @param whereNothingCommitted {@link Topics#EARLIEST} or {@link Topics#LATEST}
+     * @param whereNothingCommitted where to begin in a partition for which the group has no offset
      * @param warnings is told, in words for a user, when records are gone that the group has not read
      */
     public GroupMember(
             KafkaClient client,
             String group,
-            String topicName,
+            List<String> topics,
             Isolation isolation,
-            long whereNothingCommitted,
+            Position whereNothingCommitted,
             Consumer<String> warnings) {
         this.client = client;
-        this.fetcher = new Fetcher(client, topicName, isolation);
-        this.topics = new Topics(client);
-        this.groups = new Groups(client);
+        this.fetcher = new Fetcher(client, topics, isolation);
         this.group = group;
-        this.topicName = topicName;
+        this.topics = topics;
         this.isolation = isolation;
         this.whereNothingCommitted = whereNothingCommitted;
         this.warnings = warnings;
@@ -95,7 +87,7 @@ public final class GroupMember implements AutoCloseable {
         ensureJoined();
         keepUp();
         if (joined) {
-            fetcher.pollNearest(handler, topics, warnings);
+            fetcher.pollNearest(handler, warnings);
         }
     }
 
@@ -166,7 +158,7 @@ public final class GroupMember implements AutoCloseable {
                     REBALANCE_TIMEOUT_MS + client.timeoutMs());
             if (synced.errorCode() != ErrorCode.REBALANCE_IN_PROGRESS.code()) {
                 ClientException.check(synced.errorCode(), "joining group " + group, null);
-                begin(ConsumerProtocol.assignment(synced.assignment()).getOrDefault(topicName, List.of()));
+                begin(ConsumerProtocol.assignedPartitions(synced.assignment()));
                 joined = true;
             }
         }
@@ -183,7 +175,7 @@ public final class GroupMember implements AutoCloseable {
                     .protocolType(ConsumerProtocol.TYPE)
                     .protocols(List.of(JoinGroupRequest.Protocol.builder()
                             .name(RangeAssignor.NAME)
-                            .metadata(ConsumerProtocol.subscription(List.of(topicName)))
+                            .metadata(ConsumerProtocol.subscription(topics))
                             .build()))
                     .build();
             JoinGroupResponse response = client.call(
@@ -230,25 +222,11 @@ public final class GroupMember implements AutoCloseable {
     }
 
     /** Begins reading the assigned partitions where the group stopped. */
-    private void begin(List<Integer> partitions) {
-        SortedMap<Integer, Long> positions = new TreeMap<>();
-        committed = new TreeMap<>();
-        if (!partitions.isEmpty()) {
-            OffsetFetchRequest.GroupTopic asked = OffsetFetchRequest.GroupTopic.builder()
-                    .name(topicName)
-                    .topicId(fetcher.topicId())
-                    .partitionIndexes(partitions)
-                    .build();
-            SortedMap<TopicPartition, Long> known = groups.committed(coordinator, group, asked);
-            SortedMap<Integer, Long> elsewhere = topics.offsets(topicName, whereNothingCommitted, isolation);
-            for (int partition : partitions) {
-                Long offset = known.get(new TopicPartition(topicName, partition));
-                if (offset != null) {
-                    committed.put(partition, offset);
-                }
-                positions.put(partition, offset != null ? offset : elsewhere.get(partition));
-            }
-        }
+    private void begin(List<TopicPartition> partitions) {
+        SortedMap<TopicPartition, Long> positions =
+                new Offsets(client).at(partitions, whereNothingCommitted, isolation);
+        committed = new CommittedOffsets(client, coordinator).read(group, partitions, fetcher.directory());
+        positions.putAll(committed);
         fetcher.assign(positions);
         lastHeartbeat = System.nanoTime();
         // Due at once: where nothing was committed, the next run is to begin here too, not at the end there is then.
@@ -268,31 +246,12 @@ public final class GroupMember implements AutoCloseable {
     }
 
     private void commitPositions() {
-        SortedMap<Integer, Long> positions = fetcher.positions();
+        SortedMap<TopicPartition, Long> positions = fetcher.positions();
         positions.entrySet().removeIf(entry -> entry.getValue().equals(committed.get(entry.getKey())));
         if (positions.isEmpty()) {
             return;
         }
-        OffsetCommitRequest request = OffsetCommitRequest.builder()
-                .groupId(group)
-                .generationIdOrMemberEpoch(generation)
-                .memberId(memberId)
-                .topics(List.of(OffsetCommitRequest.Topic.builder()
-                        .name(topicName)
-                        .topicId(fetcher.topicId())
-                        .partitions(positions.entrySet().stream()
-                                .map(entry -> OffsetCommitRequest.Partition.builder()
-                                        .partitionIndex(entry.getKey())
-                                        .committedOffset(entry.getValue())
-                                        .committedMetadata("")
-                                        .build())
-                                .toList())
-                        .build()))
-                .build();
-        OffsetCommitResponse response = client.call(coordinator, request, OffsetCommitResponse.class);
-        for (OffsetCommitResponse.Partition partition : response.topics().get(0).partitions()) {
-            ClientException.check(partition.errorCode(), "committing offsets of group " + group, null);
-        }
+        new CommittedOffsets(client, coordinator).commit(group, generation, memberId, positions, fetcher.directory());
         committed.putAll(positions);
     }
 

@@ -1,20 +1,20 @@
 package io.flotilla.client;
 
-import io.flotilla.wire.message.DescribeGroupsRequest;
-import io.flotilla.wire.message.DescribeGroupsResponse;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DeleteGroupsRequest;
+import io.flotilla.wire.message.DeleteGroupsResponse;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.MetadataResponse;
-import io.flotilla.wire.message.OffsetFetchRequest;
-import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
-/** What can be asked about consumer groups. */
+/** Lists, describes and deletes groups of every type. Failures are {@link ClientException}s. For one thread. */
+@NullMarked
 public final class Groups {
     private final KafkaClient client;
 
@@ -22,130 +22,79 @@ public final class Groups {
         this.client = client;
     }
 
-    /** A topic's partition. */
-    public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
-        private static final Comparator<TopicPartition> ORDER =
-                Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-
-        @Override
-        public int compareTo(TopicPartition other) {
-            return ORDER.compare(this, other);
-        }
-
-        @Override
-        public String toString() {
-            return topic + "-" + partition;
-        }
-    }
-
-    /**
-     * A group: of consumers, or of others that share out work, as Kafka Connect does.
-     *
-     * @param state as Kafka names it: Empty, Stable, PreparingRebalance, CompletingRebalance, Dead
-     * @param type the protocol type that its members gave, {@link ConsumerProtocol#TYPE} for consumers; empty if it never had any
-     * @param committed the next offset to read of each partition, as the group committed it
-     * @param owners the member each partition is assigned to
-     */
-    public record Group(
-            String id,
-            String state,
-            String type,
-            List<DescribeGroupsResponse.Member> members,
-            SortedMap<TopicPartition, Long> committed,
-            SortedMap<TopicPartition, DescribeGroupsResponse.Member> owners) {
-        /** True if its members read partitions, as far as anybody can tell. */
-        public boolean isOfConsumers() {
-            return type.isEmpty() || type.equals(ConsumerProtocol.TYPE);
-        }
-    }
+    /** A group as its coordinator lists it; the fields mean what they do in {@link Group}. */
+    public record Listed(String id, GroupType type, String state, String protocol, int coordinator) {}
 
     /** All groups of all brokers, ordered by id. */
-    public List<ListGroupsResponse.Group> list() {
+    public List<Listed> list() {
         return client.retrying(() -> {
-            List<ListGroupsResponse.Group> groups = new ArrayList<>();
+            List<Listed> groups = new ArrayList<>();
             for (MetadataResponse.Broker broker :
                     client.metadata(List.of(), false).brokers()) {
+                int id = broker.nodeId();
                 ListGroupsResponse response =
-                        client.call(broker.nodeId(), ListGroupsRequest.builder().build(), ListGroupsResponse.class);
-                ClientException.check(response.errorCode(), "listing the groups of broker " + broker.nodeId(), null);
-                groups.addAll(response.groups());
+                        client.call(id, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+                ClientException.check(response.errorCode(), "listing the groups of broker " + id, null);
+                for (ListGroupsResponse.Group group : response.groups()) {
+                    GroupType type = GroupType.of(group.groupType());
+                    groups.add(new Listed(group.groupId(), type, group.groupState(), group.protocolType(), id));
+                }
             }
-            groups.sort(Comparator.comparing(ListGroupsResponse.Group::groupId));
+            groups.sort(Comparator.comparing(Listed::id));
             return groups;
         });
     }
 
-    public Group describe(String id) {
+    /** Describes all groups, ordered by id, with a few requests to each broker however many groups there are. */
+    public List<Group> describeAll() {
         return client.retrying(() -> {
-            client.metadata(List.of(), false);
-            int coordinator = client.coordinator(id);
-            DescribeGroupsResponse.Group group = client.call(
-                            coordinator,
-                            DescribeGroupsRequest.builder().groups(List.of(id)).build(),
-                            DescribeGroupsResponse.class)
-                    .groups()
-                    .get(0);
-            ClientException.check(group.errorCode(), "describing group " + id, group.errorMessage());
-            return new Group(
-                    id,
-                    group.groupState(),
-                    group.protocolType(),
-                    group.members(),
-                    committed(coordinator, id, null),
-                    owners(group));
+            GroupInspector inspector = new GroupInspector(client);
+            list().stream()
+                    .collect(Collectors.groupingBy(
+                            Listed::coordinator,
+                            Collectors.groupingBy(Listed::type, Collectors.mapping(Listed::id, Collectors.toList()))))
+                    .forEach((coordinator, byType) ->
+                            byType.forEach((type, ids) -> inspector.add(coordinator, type, ids)));
+            return inspector.groups();
         });
     }
 
-    /** @param topic null for all topics */
-    SortedMap<TopicPartition, Long> committed(int coordinator, String id, OffsetFetchRequest.GroupTopic topic) {
-        OffsetFetchRequest request = OffsetFetchRequest.builder()
-                .groups(List.of(OffsetFetchRequest.Group.builder()
-                        .groupId(id)
-                        .topics(topic == null ? null : List.of(topic))
-                        .build()))
-                .build();
-        OffsetFetchResponse.Group group = client.call(coordinator, request, OffsetFetchResponse.class)
-                .groups()
-                .get(0);
-        ClientException.check(group.errorCode(), "reading the offsets of group " + id, null);
-        SortedMap<TopicPartition, Long> committed = new TreeMap<>();
-        for (OffsetFetchResponse.GroupTopic fetched : group.topics()) {
-            String name = topic == null ? nameOf(fetched) : topic.name();
-            for (OffsetFetchResponse.GroupPartition partition : fetched.partitions()) {
-                ClientException.check(partition.errorCode(), "reading the offsets of group " + id, null);
-                if (partition.committedOffset() >= 0) {
-                    committed.put(new TopicPartition(name, partition.partitionIndex()), partition.committedOffset());
+    /** Describes a group, if it exists. */
+    public Optional<Group> find(String id) {
+        return client.retrying(() -> {
+            GroupInspector inspector = new GroupInspector(client);
+            int coordinator = client.coordinator(id);
+            // Each type has its own request, which does not find groups of the others.
+            for (GroupType type : GroupType.values()) {
+                if (inspector.add(coordinator, type, List.of(id))) {
+                    break;
                 }
             }
-        }
-        return committed;
+            return inspector.groups().stream().findFirst();
+        });
     }
 
-    /** From version 10 on, topics are named by id alone. */
-    private String nameOf(OffsetFetchResponse.GroupTopic topic) {
-        if (!topic.name().isEmpty()) {
-            return topic.name();
-        }
-        return client.metadata(null, false).topics().stream()
-                .filter(known -> known.topicId().equals(topic.topicId()))
-                .map(MetadataResponse.Topic::name)
-                .findFirst()
-                .orElse(topic.topicId().toString());
+    /** Describes a group, and fails if it does not exist. */
+    public Group describe(String id) {
+        return find(id).orElseThrow(
+                        () -> ClientException.fatal("no group " + id + "; `flotilla group list` shows all groups"));
     }
 
-    private static SortedMap<TopicPartition, DescribeGroupsResponse.Member> owners(DescribeGroupsResponse.Group group) {
-        SortedMap<TopicPartition, DescribeGroupsResponse.Member> owners = new TreeMap<>();
-        if (!group.protocolType().equals(ConsumerProtocol.TYPE)) {
-            return owners;
-        }
-        for (DescribeGroupsResponse.Member member : group.members()) {
-            for (Map.Entry<String, List<Integer>> topic :
-                    ConsumerProtocol.assignment(member.memberAssignment()).entrySet()) {
-                for (int partition : topic.getValue()) {
-                    owners.put(new TopicPartition(topic.getKey(), partition), member);
-                }
-            }
-        }
-        return owners;
+    /** Deletes a group that has no members, with its offsets. */
+    public void delete(String id) {
+        DeleteGroupsRequest request = new DeleteGroupsRequest(List.of(id));
+        client.retry(() -> {
+            short code = client.call(client.coordinator(id), request, DeleteGroupsResponse.class)
+                    .results()
+                    .get(0)
+                    .errorCode();
+            String detail =
+                    switch (ErrorCode.of(code)) {
+                        case NON_EMPTY_GROUP -> "it has members; stop them first";
+                        case GROUP_ID_NOT_FOUND -> "it does not exist; `flotilla group list` shows all groups";
+                        default -> null;
+                    };
+            ClientException.check(code, "deleting group " + id, detail);
+        });
     }
 }

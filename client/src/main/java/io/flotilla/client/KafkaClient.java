@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
@@ -128,6 +129,19 @@ public final class KafkaClient implements AutoCloseable {
                 pause(BACKOFF_MS);
             }
         }
+    }
+
+    /** Like {@link #retrying}, for an attempt without a result. */
+    void retry(Runnable attempt) {
+        retrying(() -> {
+            attempt.run();
+            return null;
+        });
+    }
+
+    /** Whether a broker offers an API in a version that is known here. */
+    boolean offers(int brokerId, ApiKey api) {
+        return connection(brokerId).offers(api);
     }
 
     static void pause(long millis) {

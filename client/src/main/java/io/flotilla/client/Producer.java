@@ -9,6 +9,7 @@ import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
 import java.util.SortedMap;
@@ -63,20 +64,40 @@ public final class Producer implements AutoCloseable {
         producerEpoch = response.producerEpoch();
     }
 
+    /** Adds a record with the present time and no headers. */
+    public void add(byte[] key, byte[] value) {
+        add(new NewRecord(key, value, List.of(), null, null));
+    }
+
     /**
      * Adds a record. Where it would make its partition's batch too large, that is sent before: a large record is a batch of its
      * own, and not refused because of what it came with.
      */
-    public void add(byte[] key, byte[] value) {
-        int partition = partitioner.partition(key);
+    public void add(NewRecord record) {
+        int partition = partitionOf(record);
         RecordBatchBuilder batch = open.get(partition);
-        int length = value.length + (key == null ? 0 : key.length);
-        if (batch != null && batch.sizeInBytes() + length > BATCH_BYTES) {
+        if (batch != null && batch.sizeInBytes() + record.bytes() > BATCH_BYTES) {
             open.remove(partition);
             send(partition, batch);
-            partition = partitioner.partition(key);
+            add(record);
+            return;
         }
-        open.computeIfAbsent(partition, this::newBatch).append(System.currentTimeMillis(), key, value);
+        long timestamp = record.timestamp() == null ? System.currentTimeMillis() : record.timestamp();
+        open.computeIfAbsent(partition, this::newBatch)
+                .append(timestamp, wrap(record.key()), wrap(record.value()), record.headers());
+    }
+
+    private int partitionOf(NewRecord record) {
+        Integer given = record.partition();
+        if (given != null && (given < 0 || given >= topic.partitions().size())) {
+            throw ClientException.noSuchPartition(
+                    topicName, given, topic.partitions().size());
+        }
+        return given != null ? given : partitioner.partition(record.key());
+    }
+
+    private static ByteBuf wrap(byte[] bytes) {
+        return bytes == null ? null : Unpooled.wrappedBuffer(bytes);
     }
 
     /** Sends everything that was added and waits for the acknowledgements. */

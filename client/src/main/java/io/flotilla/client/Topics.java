@@ -5,28 +5,19 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
-import io.flotilla.wire.message.DescribeConfigsRequest;
-import io.flotilla.wire.message.DescribeConfigsResponse;
-import io.flotilla.wire.message.ListOffsetsRequest;
-import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.MetadataResponse;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** What can be done with topics. */
 public final class Topics {
-    /** Asks {@link #offsets} for the first offset of each partition. */
+    /** The timestamp that asks ListOffsets for the first offset of each partition. */
     public static final long EARLIEST = -2;
 
-    /** Asks {@link #offsets} for the offset after the last committed record of each partition. */
+    /** The timestamp that asks ListOffsets for the offset after the last committed record of each partition. */
     public static final long LATEST = -1;
-
-    private static final byte TOPIC_RESOURCE = 2;
-    private static final byte SET_ON_TOPIC = 1;
 
     private final KafkaClient client;
 
@@ -106,81 +97,30 @@ public final class Topics {
         });
     }
 
-    /** The configuration that was set on a topic itself, by name. */
-    public SortedMap<String, String> configs(String name) {
-        DescribeConfigsRequest request = DescribeConfigsRequest.builder()
-                .resources(List.of(DescribeConfigsRequest.Resource.builder()
-                        .resourceType(TOPIC_RESOURCE)
-                        .resourceName(name)
-                        .configurationKeys(null)
-                        .build()))
-                .build();
-        DescribeConfigsResponse.Resource resource = client.retrying(() -> {
-            DescribeConfigsResponse.Resource answer = client.call(request, DescribeConfigsResponse.class)
-                    .results()
-                    .get(0);
-            ClientException.check(answer.errorCode(), "reading the configuration of " + name, answer.errorMessage());
-            return answer;
-        });
-        SortedMap<String, String> configs = new TreeMap<>();
-        for (DescribeConfigsResponse.Config config : resource.configs()) {
-            if (config.configSource() == SET_ON_TOPIC) {
-                configs.put(config.name(), config.value());
-            }
-        }
-        return configs;
+    /** One topic with its offsets and sizes. */
+    public TopicDetails details(String name) {
+        return TopicInspector.inspect(client, List.of(describe(name))).get(0);
+    }
+
+    /** All topics with their offsets and sizes, ordered by name. */
+    public List<TopicDetails> details() {
+        return TopicInspector.inspect(client, list());
     }
 
     /**
-     * An offset of each partition, by partition; those without an answer (no record that young) are absent.
+     * Returns partitions of a topic, in order, and fails for one that it does not have.
      *
-     * @param timestamp {@link #EARLIEST}, {@link #LATEST}, or milliseconds since the epoch for the first record that young
+     * @param numbers empty for all
      */
-    public SortedMap<Integer, Long> offsets(String name, long timestamp) {
-        return offsets(name, timestamp, Isolation.READ_UNCOMMITTED);
-    }
-
-    /** Like {@link #offsets(String, long)}; with {@link Isolation#READ_COMMITTED}, {@link #LATEST} is the last stable offset. */
-    public SortedMap<Integer, Long> offsets(String name, long timestamp, Isolation isolation) {
-        return client.retrying(() -> {
-            SortedMap<Integer, List<Integer>> byLeader = new TreeMap<>();
-            for (MetadataResponse.Partition partition :
-                    client.topic(name, false).partitions()) {
-                byLeader.computeIfAbsent(partition.leaderId(), leader -> new ArrayList<>())
-                        .add(partition.partitionIndex());
-            }
-            SortedMap<Integer, Long> offsets = new TreeMap<>();
-            byLeader.forEach(
-                    (leader, partitions) -> offsets.putAll(offsets(leader, name, partitions, timestamp, isolation)));
-            return offsets;
-        });
-    }
-
-    private SortedMap<Integer, Long> offsets(
-            int leader, String name, List<Integer> partitions, long timestamp, Isolation isolation) {
-        ListOffsetsRequest request = ListOffsetsRequest.builder()
-                .replicaId(-1)
-                .isolationLevel(isolation.code())
-                .topics(List.of(ListOffsetsRequest.Topic.builder()
-                        .name(name)
-                        .partitions(partitions.stream()
-                                .map(partition -> ListOffsetsRequest.Partition.builder()
-                                        .partitionIndex(partition)
-                                        .timestamp(timestamp)
-                                        .build())
-                                .toList())
-                        .build()))
-                .timeoutMs(client.timeoutMs())
-                .build();
-        SortedMap<Integer, Long> offsets = new TreeMap<>();
-        ListOffsetsResponse response = client.call(leader, request, ListOffsetsResponse.class);
-        for (ListOffsetsResponse.Partition partition : response.topics().get(0).partitions()) {
-            ClientException.check(
-                    partition.errorCode(), "asking for offsets of " + name + "-" + partition.partitionIndex(), null);
-            if (partition.offset() >= 0) {
-                offsets.put(partition.partitionIndex(), partition.offset());
+    public List<TopicPartition> partitions(String name, Collection<Integer> numbers) {
+        List<TopicPartition> all = new TopicDirectory(List.of(describe(name))).partitions();
+        for (int number : numbers) {
+            if (number < 0 || number >= all.size()) {
+                throw ClientException.noSuchPartition(name, number, all.size());
             }
         }
-        return offsets;
+        return all.stream()
+                .filter(partition -> numbers.isEmpty() || numbers.contains(partition.partition()))
+                .toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.client;
 
-import io.flotilla.client.Groups.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeProducersResponse;

@@ -5,7 +5,6 @@ import static io.flotilla.itests.real.TransactionTest.begin;
 import static io.flotilla.itests.real.TransactionTest.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.Groups;
 import io.flotilla.client.KafkaClient;
 import io.flotilla.client.Transactions;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -68,7 +67,7 @@ final class TransactionToolsTest {
     @Test
     void aPartitionAcceptsOurClientsAbortMarker(Clients clients) throws Exception {
         String name = "txn-marker";
-        Groups.TopicPartition partition = new Groups.TopicPartition(name, 0);
+        io.flotilla.client.TopicPartition partition = new io.flotilla.client.TopicPartition(name, 0);
         clients.createTopic(name, 1);
         try (KafkaProducer<String, String> producer = producer(clients, name);
                 KafkaClient client = KafkaClient.connect(clients.bootstrap(), Await.SOON.toMillis())) {
@@ -83,7 +82,7 @@ final class TransactionToolsTest {
     /** Does not wait, because the transaction's timeout would release the partition too. */
     private static void assertReleasedAtOnce(Clients clients, String topic) throws Exception {
         try (KafkaClient client = KafkaClient.connect(clients.bootstrap(), Await.SOON.toMillis())) {
-            assertThat(new Transactions(client).open(new Groups.TopicPartition(topic, 0)))
+            assertThat(new Transactions(client).open(new io.flotilla.client.TopicPartition(topic, 0)))
                     .isEmpty();
         }
         assertThat(CommittedReader.values(clients, topic)).isEmpty();

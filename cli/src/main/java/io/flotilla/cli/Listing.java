@@ -1,0 +1,59 @@
+package io.flotilla.cli;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Rows that print as a table or as an array of JSON objects. The field {@code newStart} has the heading {@code NEW START}. */
+@NullMarked
+final class Listing {
+    private final List<String> fields;
+    private final List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+
+    Listing(String... fields) {
+        this.fields = List.of(fields);
+    }
+
+    /** Adds a row with one cell for each field. A table shows null as a dash, and a collection with commas. */
+    void row(@Nullable Object... cells) {
+        Map<String, @Nullable Object> row = new LinkedHashMap<>();
+        for (int i = 0; i < cells.length; i++) {
+            row.put(fields.get(i), cells[i]);
+        }
+        rows.add(row);
+    }
+
+    /** The rows, for {@link Json}. */
+    List<Map<String, @Nullable Object>> rows() {
+        return rows;
+    }
+
+    void print(PrintWriter out, boolean json) {
+        if (json) {
+            out.println(Json.of(rows));
+            return;
+        }
+        Table table = new Table(fields.stream().map(Listing::heading).toArray());
+        rows.forEach(row ->
+                table.row(fields.stream().map(field -> text(row.get(field))).toArray()));
+        table.print(out);
+    }
+
+    static String text(@Nullable Object cell) {
+        if (cell instanceof Collection<?> items) {
+            return items.isEmpty() ? "-" : items.stream().map(String::valueOf).collect(Collectors.joining(","));
+        }
+        return cell == null ? "-" : cell.toString();
+    }
+
+    private static String heading(String field) {
+        return field.replaceAll("([A-Z])", " $1").toUpperCase(Locale.ROOT);
+    }
+}

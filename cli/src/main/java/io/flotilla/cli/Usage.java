@@ -1,0 +1,41 @@
+package io.flotilla.cli;
+
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Checks of a command's arguments. One that fails ends the command with exit code 2. */
+@NullMarked
+record Usage(CommandSpec command) {
+    /** For a subcommand that is a method, which has only its parent's spec at hand. */
+    static Usage of(CommandSpec parent, String subcommand) {
+        return new Usage(
+                Objects.requireNonNull(parent.subcommands().get(subcommand)).getCommandSpec());
+    }
+
+    void require(boolean right, String message) {
+        if (!right) {
+            throw new ParameterException(command.commandLine(), message);
+        }
+    }
+
+    /** Requires an option, if it was given, to be 1 to {@code max}. */
+    void requirePositive(String option, @Nullable Integer value, int max) {
+        require(value == null || (value >= 1 && value <= max), option + " must be 1 to " + max + ", but was " + value);
+    }
+
+    /** How many of these options were given. */
+    int given(String... options) {
+        int given = 0;
+        for (String option : options) {
+            given += command.commandLine().getParseResult().hasMatchedOption(option) ? 1 : 0;
+        }
+        return given;
+    }
+
+    void requireAtMostOne(String... options) {
+        require(given(options) <= 1, String.join(", ", options) + " exclude each other");
+    }
+}

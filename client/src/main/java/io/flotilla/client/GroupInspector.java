@@ -1,0 +1,94 @@
+package io.flotilla.client;
+
+import io.flotilla.client.Group.Member;
+import io.flotilla.client.Group.Progress;
+import io.flotilla.client.Memberships.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the members and offsets of groups from their coordinators, then adds the ends of their partitions. For one attempt. */
+@NullMarked
+final class GroupInspector {
+    private final KafkaClient client;
+    private final TopicDirectory directory;
+    private final SortedMap<String, Found> found = new TreeMap<>();
+
+    /** @param lags those that the coordinator knows: of a share group, which finishes records out of order */
+    private record Found(
+            GroupType type, Membership membership, Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> lags) {
+        /** The partitions that the group has an offset for or has assigned, with the members that have them. */
+        SortedMap<TopicPartition, List<Member>> partitions() {
+            SortedMap<TopicPartition, List<Member>> owners = new TreeMap<>();
+            offsets.keySet().forEach(partition -> owners.put(partition, new ArrayList<>()));
+            for (Member member : membership.members()) {
+                for (TopicPartition partition : member.assignment()) {
+                    owners.computeIfAbsent(partition, unowned -> new ArrayList<>())
+                            .add(member);
+                }
+            }
+            return owners;
+        }
+
+        @Nullable
+        Long lag(TopicPartition partition, @Nullable Long end) {
+            if (type == GroupType.SHARE) {
+                return lags.get(partition);
+            }
+            Long offset = offsets.get(partition);
+            return offset == null || end == null ? null : Math.max(0, end - offset);
+        }
+    }
+
+    GroupInspector(KafkaClient client) {
+        this.client = client;
+        this.directory = new TopicDirectory(client.metadata(null, false).topics());
+    }
+
+    /** Adds those of the groups that exist with this type, and says whether there were any. */
+    boolean add(int coordinator, GroupType type, List<String> ids) {
+        List<Membership> memberships = new Memberships(client, coordinator).describe(type, ids);
+        if (memberships.isEmpty()) {
+            return false;
+        }
+        List<String> existing = memberships.stream().map(Membership::group).toList();
+        Map<String, SortedMap<TopicPartition, Long>> committed =
+                new CommittedOffsets(client, coordinator).readAll(existing, directory);
+        for (Membership membership : memberships) {
+            Map<TopicPartition, Long> offsets = committed.getOrDefault(membership.group(), new TreeMap<>());
+            found.put(membership.group(), new Found(type, membership, offsets, Map.of()));
+        }
+        return true;
+    }
+
+    /** The groups that were added, ordered by id. */
+    List<Group> groups() {
+        Set<TopicPartition> partitions = new TreeSet<>();
+        found.values().forEach(group -> partitions.addAll(group.partitions().keySet()));
+        Map<TopicPartition, Long> ends = new Offsets(client).available(directory, partitions, Topics.LATEST);
+        return found.values().stream().map(group -> describe(group, ends)).toList();
+    }
+
+    private static Group describe(Found group, Map<TopicPartition, Long> ends) {
+        List<Progress> progress = new ArrayList<>();
+        group.partitions().forEach((partition, owners) -> {
+            Long end = ends.get(partition);
+            progress.add(
+                    new Progress(partition, group.offsets().get(partition), end, group.lag(partition, end), owners));
+        });
+        Membership membership = group.membership();
+        return new Group(
+                membership.group(),
+                group.type(),
+                membership.state(),
+                membership.protocol(),
+                membership.members(),
+                progress);
+    }
+}

@@ -1,0 +1,74 @@
+package io.flotilla.client;
+
+import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Adds offsets and sizes to the metadata of topics, with three requests to each broker however many topics there are. */
+@NullMarked
+final class TopicInspector {
+    private final Map<TopicPartition, Long> starts;
+    private final Map<TopicPartition, Long> ends;
+    private final Map<TopicPartition, Long> sizes = new HashMap<>();
+
+    private TopicInspector(KafkaClient client, TopicDirectory directory) {
+        List<TopicPartition> partitions = directory.partitions();
+        starts = new Offsets(client).available(directory, partitions, Topics.EARLIEST);
+        ends = new Offsets(client).available(directory, partitions, Topics.LATEST);
+        DescribeLogDirsRequest request = new DescribeLogDirsRequest(
+                TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new));
+        for (MetadataResponse.Broker broker :
+                client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
+            try {
+                addSizes(client.call(broker.nodeId(), request, DescribeLogDirsResponse.class));
+            } catch (ClientException e) {
+                if (!e.retriable()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    static List<TopicDetails> inspect(KafkaClient client, List<MetadataResponse.Topic> topics) {
+        TopicInspector inspector = new TopicInspector(client, new TopicDirectory(topics));
+        return topics.stream().map(inspector::details).toList();
+    }
+
+    private void addSizes(DescribeLogDirsResponse response) {
+        for (var directory : response.results()) {
+            for (var topic : directory.topics()) {
+                for (var replica : topic.partitions()) {
+                    sizes.merge(
+                            new TopicPartition(topic.name(), replica.partitionIndex()),
+                            replica.partitionSize(),
+                            Math::max);
+                }
+            }
+        }
+    }
+
+    private TopicDetails details(MetadataResponse.Topic topic) {
+        List<TopicDetails.Partition> partitions = topic.partitions().stream()
+                .map(partition -> details(new TopicPartition(topic.name(), partition.partitionIndex()), partition))
+                .sorted(Comparator.comparingInt(TopicDetails.Partition::number))
+                .toList();
+        return new TopicDetails(topic.name(), topic.topicId(), topic.isInternal(), partitions);
+    }
+
+    private TopicDetails.Partition details(TopicPartition name, MetadataResponse.Partition partition) {
+        return new TopicDetails.Partition(
+                name.partition(),
+                partition.leaderId() < 0 ? null : partition.leaderId(),
+                partition.leaderEpoch(),
+                partition.replicaNodes(),
+                partition.isrNodes(),
+                starts.get(name),
+                ends.get(name),
+                sizes.get(name));
+    }
+}

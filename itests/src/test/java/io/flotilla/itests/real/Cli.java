@@ -1,0 +1,50 @@
+package io.flotilla.itests.real;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.cli.Flotilla;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+
+/** Runs {@code flotilla} commands against a cluster in the test's own JVM. Spaces separate the arguments. */
+record Cli(String bootstrap, String input) {
+    Cli(Clients clients) {
+        this(clients.bootstrap(), "");
+    }
+
+    Cli reading(String text) {
+        return new Cli(bootstrap, text);
+    }
+
+    /** The output of a command that must succeed. */
+    String out(String arguments) {
+        return run(arguments).orFail().output();
+    }
+
+    JsonNode json(String arguments) {
+        try {
+            return new ObjectMapper().readTree(out(arguments + " --json"));
+        } catch (JsonProcessingException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** The message of a command that must fail. */
+    String failure(String arguments) {
+        Command.Result result = run(arguments);
+        assertThat(result.exit()).as(result.toString()).isOne();
+        return result.errors();
+    }
+
+    private Command.Result run(String arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        String[] words = (arguments + " --bootstrap " + bootstrap).split(" ", -1);
+        int exit = Flotilla.run(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, words);
+        return new Command.Result(exit, out.toString(UTF_8), err.toString(UTF_8));
+    }
+}
