@@ -95,6 +95,7 @@ public final class Broker {
         ShareStateComponent shareState = new ShareStateComponent(parts, groups);
         all.add(shareState);
         all.add(new ShareComponent(parts, shareState.store()));
+        all.add(new ShareGroupComponent(parts, groups, shareState.offsets()));
         all.add(new BalanceComponent(parts));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));

@@ -37,15 +37,17 @@ final class GroupComponent implements Component {
 
     private final BrokerParts parts;
     private final InternalTopics internalTopics;
+    private final List<Function<GroupContext, GroupType>> types;
     private final GroupCoordinators groups;
 
     GroupComponent(BrokerParts parts) {
         this.parts = parts;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
+        this.types = groupTypes();
         this.groups = new GroupCoordinators(
                 GroupSettings.of(parts.config()),
                 new GroupPlugins(
-                        parts.metadata()::image, parts.environment().scheduler().blocking(), groupTypes()),
+                        parts.metadata()::image, parts.environment().scheduler().blocking(), types),
                 parts.environment().clock(),
                 parts.environment().random(),
                 parts.metadata(),
@@ -62,6 +64,11 @@ final class GroupComponent implements Component {
     @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.
     private void createTopic() {
         internalTopics.ensure(GroupCoordinators.TOPIC);
+    }
+
+    /** Adds a type that another component brings. Call it before the broker starts. */
+    void addType(Function<GroupContext, GroupType> type) {
+        types.add(type);
     }
 
     GroupCoordinators coordinators() {

@@ -58,6 +58,7 @@ final class Oracle {
         int committed;
 
         long highWatermark;
+        long logStart;
 
         /** A replica knows an index to be committed; those before it are, too. */
         void append(long index, int term, int inTerm) {
@@ -185,6 +186,7 @@ final class Oracle {
             world.fail(where(machine, replica) + ": the last stable offset is above the high watermark", null);
         }
         before.logStart = notBack(machine, replica, "log start", before.logStart, replica.logStartOffset());
+        before.truth.logStart = Math.max(before.truth.logStart, before.logStart);
     }
 
     /** A follower that a leader adds to its in-sync replicas holds what was committed in earlier terms, and a moment ago. */
@@ -355,6 +357,12 @@ final class Oracle {
     long highWatermark(Partition partition) {
         Truth truth = newest.get(partition.toString());
         return truth == null ? 0 : truth.highWatermark;
+    }
+
+    /** The highest log start offset that any replica has had. */
+    long logStart(Partition partition) {
+        Truth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.logStart;
     }
 
     /** The last index that any replica knows to be committed. */

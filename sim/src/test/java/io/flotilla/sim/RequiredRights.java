@@ -129,7 +129,14 @@ final class RequiredRights {
     private RequiredRights() {}
 
     static List<Row> all() {
-        return Stream.of(records(), topics(), configurations(), groups(), transactions(), cluster())
+        return Stream.of(
+                        records(),
+                        topics(),
+                        configurations(),
+                        groups(),
+                        ShareGroupRights.rows(),
+                        transactions(),
+                        cluster())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -683,7 +690,7 @@ final class RequiredRights {
         return (version < 4 ? request.key("x") : request.coordinatorKeys(List.of("x"))).build();
     }
 
-    private static Row row(String title, BiFunction<Target, Integer, ApiMessage> request, Right... rights) {
+    static Row row(String title, BiFunction<Target, Integer, ApiMessage> request, Right... rights) {
         return new Row(title, request, List.of(rights), List.of(), 0, 99);
     }
 

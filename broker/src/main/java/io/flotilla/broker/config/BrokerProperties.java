@@ -357,6 +357,7 @@ public final class BrokerProperties {
             new Section(
                     "Share coordinator",
                     List.of(
+                            ShareCoordinatorProperties.MAX_GROUP_SIZE,
                             ShareCoordinatorProperties.PARTITIONS,
                             ShareCoordinatorProperties.REPLICATION_FACTOR,
                             ShareCoordinatorProperties.SEGMENT_BYTES,

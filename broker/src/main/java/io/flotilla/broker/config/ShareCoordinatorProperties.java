@@ -2,9 +2,14 @@ package io.flotilla.broker.config;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The properties of the topic that keeps the state of share groups. */
+/** The properties of share groups' coordinators, and of the topic that keeps their state. */
 @NullMarked
 public final class ShareCoordinatorProperties {
+    public static final Property<Integer> MAX_GROUP_SIZE = Property.integer("group.share.max.size")
+            .range(1, 1_000)
+            .byDefault("200")
+            .doc("Members of one share group; more are refused.");
+
     public static final Property<Integer> PARTITIONS = Property.integer("share.coordinator.state.topic.num.partitions")
             .range(1, 1_000)
             .byDefault("50")

@@ -1,0 +1,115 @@
+package io.flotilla.broker.api.sharegroup;
+
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.share.state.ShareOffsets;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
+import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
+import io.flotilla.wire.message.AlterShareGroupOffsetsResponse.Partition;
+import io.flotilla.wire.message.AlterShareGroupOffsetsResponse.Topic;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** AlterShareGroupOffsets: sets the start offsets of a group without members, and creates the group if it is missing. */
+public final class AlterShareGroupOffsetsHandler
+        implements Handler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> {
+    private static final UUID NO_TOPIC_ID = new UUID(0, 0);
+
+    private final ShareGroupCalls groups;
+    private final ShareOffsets offsets;
+    private final MetadataCache metadata;
+
+    public AlterShareGroupOffsetsHandler(ShareGroupCalls groups, ShareOffsets offsets, MetadataCache metadata) {
+        this.groups = groups;
+        this.offsets = offsets;
+        this.metadata = metadata;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.ALTER_SHARE_GROUP_OFFSETS;
+    }
+
+    /** The handler checks the topics. */
+    @Override
+    public Access<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> access() {
+        return Access.resource(Operation.READ, ResourceType.GROUP, AlterShareGroupOffsetsRequest::groupId);
+    }
+
+    @Override
+    public CompletableFuture<AlterShareGroupOffsetsResponse> handle(
+            RequestContext context, AlterShareGroupOffsetsRequest request) {
+        Map<PartitionId, Long> starts = new LinkedHashMap<>();
+        List<Topic> results = new ArrayList<>();
+        for (AlterShareGroupOffsetsRequest.Topic asked : request.topics()) {
+            boolean allowed = context.permissions().check(Operation.READ, ResourceType.TOPIC, asked.topicName());
+            TopicInfo topic = allowed ? metadata.image().topic(asked.topicName()) : null;
+            UUID topicId = topic == null ? NO_TOPIC_ID : topic.id();
+            List<Partition> partitions = new ArrayList<>();
+            for (AlterShareGroupOffsetsRequest.Partition partition : asked.partitions()) {
+                Partition result =
+                        allowed ? validate(topic, partition) : refused(partition, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+                partitions.add(result);
+                if (result.errorCode() == ErrorCode.NONE.code()) {
+                    starts.put(new PartitionId(topicId, partition.partitionIndex()), partition.startOffset());
+                }
+            }
+            results.add(new Topic(asked.topicName(), topicId, partitions));
+        }
+        return groups.whileEmpty(request.groupId(), true, () -> offsets.reset(request.groupId(), starts))
+                .thenApply(done -> AlterShareGroupOffsetsResponse.builder()
+                        .responses(results)
+                        .build())
+                .exceptionally(ShareGroupCalls.refusal((error, message) -> error(context, request, error, message)));
+    }
+
+    private static Partition validate(@Nullable TopicInfo topic, AlterShareGroupOffsetsRequest.Partition partition) {
+        if (topic == null || !topic.hasPartition(partition.partitionIndex())) {
+            return refused(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+        return partition.startOffset() < -1
+                ? new Partition(
+                        partition.partitionIndex(),
+                        ErrorCode.INVALID_REQUEST.code(),
+                        "The start offset must be 0 or more, or -1 for share.auto.offset.reset to decide.")
+                : Partition.builder().partitionIndex(partition.partitionIndex()).build();
+    }
+
+    private static Partition refused(AlterShareGroupOffsetsRequest.Partition partition, ErrorCode error) {
+        return new Partition(partition.partitionIndex(), error.code(), error.message());
+    }
+
+    @Override
+    public List<Change> changes(AlterShareGroupOffsetsRequest request, AlterShareGroupOffsetsResponse response) {
+        List<Change> changes = new ArrayList<>();
+        response.responses().forEach(topic -> topic.partitions()
+                .forEach(partition -> changes.add(new Change(
+                        ResourceType.GROUP.name(),
+                        request.groupId(),
+                        "start offset of " + topic.topicName() + "-" + partition.partitionIndex(),
+                        partition.errorCode()))));
+        return changes.isEmpty()
+                ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode()))
+                : changes;
+    }
+
+    @Override
+    public AlterShareGroupOffsetsResponse error(
+            RequestContext context, AlterShareGroupOffsetsRequest request, ErrorCode error, String message) {
+        return new AlterShareGroupOffsetsResponse(0, error.code(), message, List.of());
+    }
+}

@@ -1,0 +1,219 @@
+package io.flotilla.broker.group.share;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.Delivery;
+import io.flotilla.broker.coordinator.FollowUp;
+import io.flotilla.broker.coordinator.Held;
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.CommitCommand;
+import io.flotilla.broker.group.GroupContext;
+import io.flotilla.broker.group.membership.Change;
+import io.flotilla.broker.group.membership.Heartbeat;
+import io.flotilla.broker.group.membership.MemberGroups;
+import io.flotilla.broker.group.membership.Roster;
+import io.flotilla.broker.group.membership.Standing;
+import io.flotilla.broker.group.membership.TopicPartitions;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ShareGroupDescribeResponse;
+import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
+import io.flotilla.wire.message.ShareGroupHeartbeatResponse;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The share groups of one partition of {@code __consumer_offsets}. Refusals are {@link CoordinatorException}s. */
+public final class ShareGroups extends MemberGroups<Long, ShareMember, PartitionId> {
+    private static final int LEAVE_EPOCH = -1;
+    private static final int MAX_MEMBER_ID_LENGTH = 36;
+
+    private final GroupContext context;
+    private final Function<String, CompletableFuture<?>> deleteState;
+    /** Groups whose state an administrator is changing. They have no members, and admit none meanwhile. */
+    private final Set<String> locked = new HashSet<>();
+
+    /** Creates the type's part of a machine; {@code deleteState} deletes the state of a group's share partitions. */
+    public ShareGroups(GroupContext context, ShareRules rules, Function<String, CompletableFuture<?>> deleteState) {
+        super(context, new ShareFormat(), rules);
+        this.context = context;
+        this.deleteState = deleteState;
+    }
+
+    /** Lets a member join, stay or leave. */
+    public Outcome<ShareGroupHeartbeatResponse> heartbeat(
+            ShareGroupHeartbeatRequest request, String clientId, String clientHost) {
+        validate(request);
+        requireUnlocked(request.groupId());
+        String memberId = request.memberId();
+        Change<Long, ShareMember, PartitionId> change = open(request.groupId(), request.memberEpoch() == 0);
+        ShareGroupHeartbeatResponse.Builder response =
+                ShareGroupHeartbeatResponse.builder().memberId(memberId);
+        if (request.memberEpoch() == LEAVE_EPOCH) {
+            remove(change, List.of(memberId), "left");
+            return change.finish(response.memberEpoch(LEAVE_EPOCH).build());
+        }
+        ShareMember known = change.group().members().get(memberId);
+        List<String> topics = request.subscribedTopicNames();
+        ShareMember member = new ShareMember(
+                request.rackId() == null && known != null ? known.rackId() : request.rackId(),
+                clientId,
+                clientHost,
+                topics == null ? change.group().requireMember(memberId).topics() : topics);
+        Standing<PartitionId> standing =
+                heartbeat(change, new Heartbeat<>(memberId, request.memberEpoch(), Set.of()), member);
+        // A client sends its subscription again after an error, and the response that it lost may have held an
+        // assignment.
+        if (standing.assignmentChanged() || topics != null) {
+            response.assignment(new ShareGroupHeartbeatResponse.Assignment(TopicPartitions.byTopic(
+                    standing.progress().assigned().keySet(), ShareGroupHeartbeatResponse.Topic::new)));
+        }
+        return change.finish(response.memberEpoch(standing.progress().epoch())
+                .heartbeatIntervalMs(standing.heartbeatIntervalMs())
+                .build());
+    }
+
+    private static void validate(ShareGroupHeartbeatRequest request) {
+        require(!request.groupId().isBlank(), "GroupId can't be empty.");
+        require(
+                !request.memberId().isBlank() && request.memberId().length() <= MAX_MEMBER_ID_LENGTH,
+                "MemberId must have 1 to " + MAX_MEMBER_ID_LENGTH + " characters.");
+        require(request.rackId() == null || !request.rackId().isBlank(), "RackId can't be empty.");
+        require(
+                request.memberEpoch() >= LEAVE_EPOCH,
+                "MemberEpoch must be -1 to leave, 0 to join, or the member's epoch.");
+        List<String> topics = request.subscribedTopicNames();
+        require(
+                request.memberEpoch() != 0 || (topics != null && !topics.isEmpty()),
+                "A joining member must subscribe to a topic.");
+    }
+
+    private static void require(boolean valid, String message) {
+        if (!valid) {
+            throw new CoordinatorException(ErrorCode.INVALID_REQUEST, message);
+        }
+    }
+
+    /** Describes a group, without the authorized operations. */
+    public Outcome<ShareGroupDescribeResponse.Group> describe(String groupId) {
+        Roster<Long, ShareMember, PartitionId> group = group(groupId);
+        List<ShareGroupDescribeResponse.Member> members = new ArrayList<>();
+        group.members()
+                .forEach((id, member) -> members.add(new ShareGroupDescribeResponse.Member(
+                        id,
+                        member.rackId(),
+                        group.progress(id).epoch(),
+                        member.clientId(),
+                        member.clientHost(),
+                        member.topics(),
+                        describe(group.progress(id).assigned().keySet()))));
+        return Outcome.read(ShareGroupDescribeResponse.Group.builder()
+                .groupId(groupId)
+                .groupState(state(groupId))
+                .groupEpoch(group.epoch())
+                .assignmentEpoch(group.targetEpoch())
+                .assignorName(SimpleAssignor.NAME)
+                .members(members)
+                .build());
+    }
+
+    private ShareGroupDescribeResponse.Assignment describe(Set<PartitionId> assigned) {
+        MetadataImage image = context.metadata().get();
+        List<PartitionId> known = assigned.stream()
+                .filter(partition -> image.topic(partition.topicId()) != null)
+                .toList();
+        return new ShareGroupDescribeResponse.Assignment(TopicPartitions.byTopic(
+                known,
+                (id, numbers) ->
+                        new ShareGroupDescribeResponse.Topic(id, image.topic(id).name(), numbers)));
+    }
+
+    /**
+     * Changes the state of a group's share partitions while the group has no members, and answers with the result.
+     *
+     * @param create whether a missing group is created
+     * @param work fails with a {@link CoordinatorException}
+     */
+    public Outcome<ErrorCode> whileEmpty(String groupId, boolean create, Supplier<CompletableFuture<?>> work) {
+        return whileEmpty(groupId, create, work, List::of);
+    }
+
+    /** Deletes the state first. If the coordinator fails in between, the group remains and can be deleted again. */
+    @Override
+    public Outcome<ErrorCode> delete(String groupId) {
+        return whileEmpty(groupId, false, () -> deleteState.apply(groupId), () -> tombstones(groupId));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles failures.
+    private Outcome<ErrorCode> whileEmpty(
+            String groupId,
+            boolean create,
+            Supplier<CompletableFuture<?>> work,
+            Supplier<List<MachineRecord>> onSuccess) {
+        requireUnlocked(groupId);
+        Change<Long, ShareMember, PartitionId> change = open(groupId, create);
+        if (!change.group().members().isEmpty()) {
+            throw new CoordinatorException(
+                    ErrorCode.NON_EMPTY_GROUP, "The share group has members. Stop its consumers first.");
+        }
+        // The commit of a new epoch proves that this broker still coordinates, so that the group really is empty.
+        change.requireAssignment();
+        advance(change);
+        Held<ErrorCode> caller = new Held<>();
+        Runnable start = () -> work.get()
+                .whenComplete((done, failure) -> context.timers().execute(() -> {
+                    locked.remove(groupId);
+                    ErrorCode error = failure == null ? ErrorCode.NONE : CoordinatorException.errorOf(failure);
+                    return new Outcome<>(
+                            failure == null ? onSuccess.get() : List.of(),
+                            true,
+                            null,
+                            List.of(new Delivery<>(caller, error)));
+                }));
+        locked.add(groupId);
+        return new Outcome<>(change.finish(true).records(), ErrorCode.NONE, caller, List.of())
+                .then(List.of(new FollowUp.AfterCommit(start)));
+    }
+
+    private void requireUnlocked(String groupId) {
+        if (locked.contains(groupId)) {
+            throw new CoordinatorException(
+                    ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "An administrator is changing the group's offsets.");
+        }
+    }
+
+    @Override
+    public String name() {
+        return "share";
+    }
+
+    @Override
+    public String state(String groupId) {
+        return hasMembers(groupId) ? "Stable" : "Empty";
+    }
+
+    @Override
+    public boolean commitsOffsets() {
+        return false;
+    }
+
+    @Override
+    public ErrorCode checkCommit(CommitCommand command, boolean transactional) {
+        return ErrorCode.GROUP_ID_NOT_FOUND;
+    }
+
+    @Override
+    public ErrorCode checkFetch(String groupId, String memberId, int memberEpoch) {
+        return ErrorCode.GROUP_ID_NOT_FOUND;
+    }
+
+    @Override
+    public Set<String> subscribedTopics(String groupId) {
+        return ShareRules.topics(group(groupId));
+    }
+}

@@ -1,0 +1,59 @@
+package io.flotilla.sim;
+
+import static io.flotilla.broker.security.acl.Operation.DELETE;
+import static io.flotilla.broker.security.acl.Operation.DESCRIBE;
+import static io.flotilla.broker.security.acl.Operation.READ;
+import static io.flotilla.sim.RequiredRights.group;
+import static io.flotilla.sim.RequiredRights.row;
+import static io.flotilla.sim.RequiredRights.topic;
+
+import io.flotilla.sim.RequiredRights.Row;
+import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.ShareGroupDescribeRequest;
+import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
+import java.util.List;
+
+/** The rows of {@link RequiredRights} for the membership and offsets of share groups. */
+final class ShareGroupRights {
+    private ShareGroupRights() {}
+
+    static List<Row> rows() {
+        return List.of(
+                row(
+                        "ShareGroupHeartbeat",
+                        (topic, version) ->
+                                new ShareGroupHeartbeatRequest("busy-queue", "m", 0, null, List.of(topic.name())),
+                        group(READ),
+                        topic(DESCRIBE)),
+                row(
+                        "ShareGroupDescribe",
+                        (topic, version) -> new ShareGroupDescribeRequest(List.of("idle-queue"), true),
+                        group(DESCRIBE)),
+                row(
+                        "DescribeShareGroupOffsets",
+                        (topic, version) ->
+                                new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequest.Group(
+                                        "idle-queue",
+                                        List.of(new DescribeShareGroupOffsetsRequest.Topic(
+                                                topic.name(), List.of(0)))))),
+                        group(DESCRIBE),
+                        topic(DESCRIBE)),
+                // This row creates the group that the next one needs.
+                row(
+                        "AlterShareGroupOffsets",
+                        (topic, version) -> new AlterShareGroupOffsetsRequest(
+                                "idle-queue",
+                                List.of(new AlterShareGroupOffsetsRequest.Topic(
+                                        topic.name(), List.of(new AlterShareGroupOffsetsRequest.Partition(0, 0))))),
+                        group(READ),
+                        topic(READ)),
+                row(
+                        "DeleteShareGroupOffsets",
+                        (topic, version) -> new DeleteShareGroupOffsetsRequest(
+                                "idle-queue", List.of(new DeleteShareGroupOffsetsRequest.Topic(topic.name()))),
+                        group(DELETE),
+                        topic(READ)));
+    }
+}
