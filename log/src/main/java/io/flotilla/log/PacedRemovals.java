@@ -141,7 +141,7 @@ public final class PacedRemovals {
     }
 
     private void giveUp(IOException e) {
-        LOG.warn("{} is left until the next start: {}", current, e.toString());
+        LOG.warn("Failed to delete {}; the next start retries: {}", current, e.toString());
         left.clear();
         current = null;
     }

@@ -136,7 +136,7 @@ final class DirectoryIdentity {
         for (String name : files.list(path)) {
             if (files.exists(path.resolve(name).resolve(PartitionMetadata.FILE))) {
                 throw new LogDirectoryException("Log directory " + path + " holds " + name + " but no "
-                        + MetaProperties.FILE + " that says whose it is. Restore the file, or use an empty directory");
+                        + MetaProperties.FILE + " that identifies its broker. Restore the file, or use an empty directory");
             }
         }
     }

@@ -72,7 +72,7 @@ final class DirectoryRecovery {
         stop.running(inventory.logs());
         List<LogId> lacking = redo.replay(found, inventory.logs(), stop.last());
         if (!lacking.isEmpty()) {
-            forget("The redo journal in " + path + " is damaged. What was acknowledged may be lost with it", lacking);
+            forget("The redo journal in " + path + " is corrupt. Acknowledged records may be lost with it", lacking);
         }
     }
 
@@ -83,7 +83,7 @@ final class DirectoryRecovery {
     private void forgetVotes(String what) throws IOException {
         List<LogId> logs = inventory.logs();
         if (logs.isEmpty()) {
-            LOG.warn("{}. There are no replicas in {}, and it is taken for a new directory", what, path);
+            LOG.warn("{}. {} holds no replicas, so the broker treats it as a new directory", what, path);
         } else {
             forget(what + ". Terms and votes may be lost with it", logs);
         }
@@ -92,8 +92,7 @@ final class DirectoryRecovery {
 
     private void forget(String what, List<LogId> logs) throws IOException {
         LOG.error(
-                "{}: the {} replicas in {} do not vote until their groups have taken them in anew, which leaders see to by"
-                        + " themselves",
+                "{}: the {} replicas in {} do not vote until their leaders readmit them, which is automatic",
                 what,
                 logs.size(),
                 path);

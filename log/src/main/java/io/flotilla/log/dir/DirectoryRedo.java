@@ -63,7 +63,7 @@ final class DirectoryRedo {
             return List.of();
         }
         if (result.segments() > 0) {
-            LOG.info("{} segments in {} were completed from the redo journal", result.segments(), path);
+            LOG.info("Restored the ends of {} segments in {} from the redo journal", result.segments(), path);
         }
         return result.damaged()
                 ? List.copyOf(logs)
@@ -80,7 +80,7 @@ final class DirectoryRedo {
         } catch (IOException e) {
             // A segment may have more that was not synced than the journal holds.
             flusher.fence(new LogFailure(
-                    LogFailure.Kind.IO, path + ": what the redo journal holds cannot be written: " + e, e));
+                    LogFailure.Kind.IO, path + ": failed to replay the redo journal: " + e, e));
             throw e;
         }
     }

@@ -146,8 +146,8 @@ public final class LogDirectory {
                 throw e;
             }
             LOG.error(
-                    "Log directory {} is full: its {} replicas are opened once there is room. Delete something on that disk, or"
-                            + " make it larger. {}",
+                    "Log directory {} is full: its {} replicas open once there is free"
+ + " space. Free some space on that disk, or enlarge it. {}",
                     path,
                     inventory.logs().size(),
                     e.getMessage());
@@ -340,7 +340,7 @@ public final class LogDirectory {
         open.requireClosed(id);
         LogFiles logFiles = filesOf(id);
         if (files.exists(logFiles.directory()) && keepsFiles) {
-            LOG.warn("What was {} is kept as {}", logFiles.directory(), logFiles.retire(LogFiles.STRAY));
+            LOG.warn("Set {} aside as {}", logFiles.directory(), logFiles.retire(LogFiles.STRAY));
         } else if (files.exists(logFiles.directory())) {
             removals.add(logFiles.retire(LogFiles.DELETE));
         }
@@ -421,7 +421,7 @@ public final class LogDirectory {
         space.check(freeSpace(), minFreeBytes);
         if (journal == null) {
             begin(identity.get());
-            LOG.info("Log directory {} has room again: its replicas are opened", path);
+            LOG.info("Log directory {} has free space again: opening its replicas", path);
         }
         stop.noteRecovered();
         removals.tick();
@@ -484,7 +484,7 @@ public final class LogDirectory {
      */
     public void leaveWhatFindsNoRoom() {
         if (flusher.isFull()) {
-            LOG.warn("What finds no room in log directory {} is not written any more", path);
+            LOG.warn("Dropping the writes that wait for free space in log directory {}", path);
             flusher.fence(new LogFailure(LogFailure.Kind.ABANDONED, path + " is full", null));
         }
     }

@@ -64,12 +64,12 @@ final class LogInventory {
                 logs.put(name, id);
                 return;
             }
-            LOG.warn("{} says that it belongs to {}: left alone", entry, id);
+            LOG.warn("Ignoring {}: its partition.metadata names {}", entry, id);
         } catch (ShortageException e) {
             // Nothing is known of the log, so the directory must not be used as if it were not there.
             throw e;
         } catch (IOException e) {
-            LOG.warn("{} does not say whose log it holds: {}", entry, e.getMessage());
+            LOG.warn("Cannot identify the partition in {}: {}", entry, e.getMessage());
             nameless.add(name);
         }
     }

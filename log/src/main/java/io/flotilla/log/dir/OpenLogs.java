@@ -165,7 +165,7 @@ final class OpenLogs {
                 return new OpenResult.Damaged(new Damage(directory, 0, reason), null, Remains.withoutBeginning(0));
             }
             if (lost) {
-                LOG.error("Log {} is missing, and made anew", id.directoryName());
+                LOG.error("Log {} is missing; re-creating it", id.directoryName());
                 journal.forgetCommitted(id.group());
             }
             return create(request, journal, lost && request.losses() != Losses.REFUSED);
@@ -193,7 +193,7 @@ final class OpenLogs {
     /** Has a directory say again whose log it holds. As long as it did not, the log was left out of what is done for all after a crash. */
     private void restoreOwner(Request request) throws IOException {
         Path directory = request.files().directory();
-        LOG.error("{} in {} is missing or damaged, and written anew", PartitionMetadata.FILE, directory);
+        LOG.error("{} in {} is missing or corrupt; rewriting it", PartitionMetadata.FILE, directory);
         request.files().setForgetful();
         PartitionMetadata.restore(files, directory, request.id());
     }
@@ -206,7 +206,7 @@ final class OpenLogs {
             String reason = "belongs to " + owner + ", not to " + request.id();
             return new OpenResult.Damaged(new Damage(file, 0, reason), null, null);
         }
-        String reason = "is missing or damaged, and only the directory's name tells whose log this is";
+        String reason = "is missing or corrupt, so only the directory's name identifies this log";
         List<Long> segments = request.files().segments();
         long end = LogEnd.offset(files, directory);
         Remains all = new Remains(segments.isEmpty() ? 0 : segments.get(0), end, end);
@@ -244,7 +244,7 @@ final class OpenLogs {
         String name = request.id().directoryName();
         Recovery.Outcome outcome = recovery.run(request.initialConfiguration(), request.isCheckedInFull());
         if (outcome instanceof Recovery.Outcome.Damaged damaged) {
-            LOG.error("Log {} is damaged: {}", name, damaged.damage());
+            LOG.error("Log {} is corrupt: {}", name, damaged.damage());
             return new OpenResult.Damaged(damaged.damage(), damaged.spot(), damaged.remains());
         }
         if (outcome instanceof Recovery.Outcome.Failed failed) {

@@ -36,14 +36,14 @@ final class SpaceWatch {
         boolean now = free < wanted;
         if (now && !low) {
             LOG.warn(
-                    "Log directory {} has only {} bytes left (log.dir.min.free.bytes is {}): new records are refused for the"
-                            + " partitions led here, reads go on. Delete topics or records, lower retention.bytes or"
-                            + " retention.ms, or make the disk larger; then all goes on by itself",
+                    "Log directory {} has only {} bytes left (log.dir.min.free.bytes is {}): partitions led"
+ + " here refuse new records, and reads continue. Delete topics or records, lower"
+ + " retention.bytes or retention.ms, or enlarge the disk; writes then resume automatically",
                     directory,
                     free,
                     minFreeBytes);
         } else if (!now && low) {
-            LOG.info("Log directory {} has {} bytes left: new records are taken again", directory, free);
+            LOG.info("Log directory {} has {} bytes left: accepting new records again", directory, free);
         }
         low = now;
     }

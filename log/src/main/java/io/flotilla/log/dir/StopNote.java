@@ -57,7 +57,7 @@ final class StopNote {
      */
     void cacheLost() {
         LOG.warn(
-                "What was not synced in {} is gone, as after a loss of power: its disk was away, or has failed",
+                "Unsynced data in {} is lost, as after a power loss: its disk was detached or has failed",
                 directory);
         last = LastStop.POWER_LOST;
     }
@@ -107,7 +107,7 @@ final class StopNote {
                 write(() -> LastStop.running(files, directory, LastStop.KILLED));
             } catch (ShortageException e) {
                 settled.set(false);
-                LOG.info("That all logs in {} are recovered is noted later: {}", directory, e.getMessage());
+                LOG.info("Cannot record yet that all logs in {} are recovered; will retry: {}", directory, e.getMessage());
             }
         }
     }
@@ -122,7 +122,7 @@ final class StopNote {
                 isFailureNoted = true;
             }
         } catch (ShortageException e) {
-            LOG.debug("{} is marked as failed later: {}", directory, e.getMessage());
+            LOG.debug("Cannot mark {} as failed yet; will retry: {}", directory, e.getMessage());
         } catch (IOException e) {
             isFailureNoted = true;
             LOG.warn("{} cannot be marked as failed: {}", directory, e.toString());
@@ -139,7 +139,7 @@ final class StopNote {
         try {
             write(() -> LastStop.clean(files, directory));
         } catch (IOException e) {
-            LOG.warn("{} cannot be marked as closed in good order: {}", directory, e.toString());
+            LOG.warn("Cannot record the clean shutdown of {}: {}", directory, e.toString());
         }
     }
 }

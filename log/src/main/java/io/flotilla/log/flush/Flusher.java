@@ -142,7 +142,7 @@ public final class Flusher {
         if (failure.compareAndSet(null, cause)) {
             if (cause.kind() != LogFailure.Kind.ABANDONED) {
                 LOG.error(
-                        "Log directory {} takes no more writes, and its replicas stop: {}. Repair or replace the disk, and"
+                        "Log directory {} has failed, and its replicas stop: {}. Repair or replace the disk, and"
                                 + " restart the broker",
                         directory,
                         cause.message(),
@@ -248,7 +248,7 @@ public final class Flusher {
                     target.flush();
                 }
                 if (stalled.remove(target) != null && stalled.isEmpty()) {
-                    LOG.info("What was to be written to log directory {} is written now", directory);
+                    LOG.info("Pending writes to log directory {} have completed", directory);
                 }
             } catch (ShortageException e) {
                 stall(target, e);
@@ -268,7 +268,7 @@ public final class Flusher {
         stalled.put(target, e);
         if (isFirst) {
             LOG.error(
-                    "What is to be written to log directory {} waits, and is written as soon as that can be done. {}",
+                    "Writes to log directory {} are stalled, and resume once the cause is gone. {}",
                     directory,
                     e.getMessage());
         }
@@ -297,12 +297,12 @@ public final class Flusher {
         doneBefore = now;
         if (isHanging() && !wasHanging) {
             LOG.error(
-                    "Log directory {} hangs: nothing that is to be written has come to an end for {} s. Partitions led here are"
-                            + " led by other brokers, where those can do without this disk. Look at the disk, and at the system's log",
+                    "Log directory {} hangs: no write has completed for {} s. Leadership moves to"
+ + " other brokers where possible. Check the disk and the kernel log",
                     directory,
                     HANGING_SECONDS);
         } else if (wasHanging && !isHanging()) {
-            LOG.info("Log directory {} is written to again", directory);
+            LOG.info("Log directory {} completes writes again", directory);
         }
     }
 

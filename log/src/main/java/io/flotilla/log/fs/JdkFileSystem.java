@@ -89,7 +89,7 @@ public final class JdkFileSystem implements FileSystem {
         long now = System.nanoTime();
         long last = reportedNanos.get();
         if (now - last >= REPORT_NANOS && reportedNanos.compareAndSet(last, now)) {
-            LOG.error("{}. Nothing is lost; what needs it is done once there are fewer", e.getMessage());
+            LOG.error("{}. Nothing is lost; the operation is retried once fewer files are open", e.getMessage());
         }
     }
 

@@ -43,12 +43,12 @@ final class IndexCheck {
             if (bad
                     && files.exists(SegmentFiles.log(directory, baseOffset))
                     && loadAgain(files, baseOffset, size) == null) {
-                damage(timeFile, 0, "does not pass its check: the indexes will be made anew");
+                damage(timeFile, 0, "is corrupt: the broker will rebuild the indexes");
             }
             return loaded;
         } catch (NoSuchFileException e) {
             if (!last) {
-                out.accept(new Problem(false, Path.of(e.getFile()), 0, "is missing: it will be made anew"));
+                out.accept(new Problem(false, Path.of(e.getFile()), 0, "is missing: the broker will rebuild it"));
             }
             return null;
         }
@@ -93,10 +93,10 @@ final class IndexCheck {
     /** The segment is over. */
     void finish() {
         if (index != null && offsetSlot < index.size()) {
-            damage(offsetFile, (long) offsetSlot * IndexFiles.OFFSET_ENTRY, "goes on where the segment ends");
+            damage(offsetFile, (long) offsetSlot * IndexFiles.OFFSET_ENTRY, "has entries beyond the end of the segment");
         }
         if (index != null && timeSlot < index.timesSize()) {
-            damage(timeFile, (long) timeSlot * IndexFiles.TIME_ENTRY, "goes on where the segment ends");
+            damage(timeFile, (long) timeSlot * IndexFiles.TIME_ENTRY, "has entries beyond the end of the segment");
         }
     }
 

@@ -178,7 +178,7 @@ final class PartitionCheck {
             if (wrong != null) {
                 boolean torn = last && !stoppedCleanly && walked.lastIndex() >= commitMark && isAtEnd(walk);
                 if (torn) {
-                    note(file, walk.position(), wrong + ": an interrupted write, to be cut at the next start");
+                    note(file, walk.position(), wrong + ": an interrupted write, which the next start truncates");
                     return true;
                 }
                 damage(file, walk.position(), wrong);
@@ -232,7 +232,7 @@ final class PartitionCheck {
             }
         } catch (InvalidBatchException | IndexOutOfBoundsException e) {
             // The checksum is right, so this is what came from the producer.
-            note(file, position, "records that cannot be read, though as they came: " + e.getMessage());
+            note(file, position, "the producer sent records that cannot be decoded: " + e.getMessage());
         }
     }
 

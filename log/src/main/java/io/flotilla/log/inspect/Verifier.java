@@ -101,7 +101,7 @@ public final class Verifier {
 
     private void identity(Path directory, boolean present) throws IOException {
         if (!present) {
-            damage(directory.resolve(MetaProperties.FILE), 0, "is missing: nothing says whose directory this is");
+            damage(directory.resolve(MetaProperties.FILE), 0, "is missing: the directory's broker and cluster are unknown");
             return;
         }
         try {
@@ -118,7 +118,7 @@ public final class Verifier {
         Path file = directory.resolve(HardStateJournal.FILE);
         if (!files.exists(file)) {
             if (!quietly) {
-                damage(file, 0, "is missing, and with it the votes given");
+                damage(file, 0, "is missing, and with it the replicas' terms and votes");
             }
             return;
         }
@@ -184,7 +184,7 @@ public final class Verifier {
             if (!files.exists(directory)) {
                 return;
             }
-            damage(directory.resolve(PartitionMetadata.FILE), 0, "is missing: nothing says whose log this is");
+            damage(directory.resolve(PartitionMetadata.FILE), 0, "is missing: the log's topic id is unknown");
         } catch (IOException e) {
             damage(directory.resolve(PartitionMetadata.FILE), 0, e.getMessage());
         }

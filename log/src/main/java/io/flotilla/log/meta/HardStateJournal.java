@@ -125,7 +125,7 @@ public final class HardStateJournal extends FlushTarget {
         if (replayed.damaged()) {
             Path kept = freeName();
             listener.damaged(
-                    file + " is damaged at byte " + replayed.wholeBytes() + "; it is kept as " + kept.getFileName());
+                    file + " is corrupt at byte " + replayed.wholeBytes() + "; it is kept as " + kept.getFileName());
             SmallFiles.write(files, kept, ByteBuffer.wrap(content));
         }
         // What a killed process wrote, or a failed sync left, may stand in the system's cache only: write it all again.

@@ -41,9 +41,9 @@ public record JournalContent(List<Group> groups, long wholeBytes, String problem
         });
         String problem = null;
         if (replayed.damaged()) {
-            problem = "damaged: terms and votes that had been synced cannot be read";
+            problem = "corrupt: terms and votes that had been synced cannot be read";
         } else if (replayed.wholeBytes() < content.length) {
-            problem = "the last frame is not whole: being written, or interrupted";
+            problem = "the last frame is incomplete: being written, or interrupted";
         }
         List<Group> groups = new ArrayList<>(states.size());
         states.forEach((id, state) ->

@@ -87,10 +87,10 @@ public final class IndexLookup {
             write(
                     SegmentFiles.timeIndex(range.directory(), range.baseOffset()),
                     IndexFiles.encodeTimes(index, range.end()));
-            LOG.info("Made the indexes of {} anew", range.file());
+            LOG.info("Rebuilt the indexes of {}", range.file());
         } catch (IOException e) {
             // Whoever reads now has them; the next one makes them again. It says nothing about the segment.
-            LOG.info("The indexes of {} cannot be kept: {}", range.file(), e.toString());
+            LOG.info("Failed to save the indexes of {}: {}", range.file(), e.toString());
         }
         return index;
     }

@@ -147,7 +147,7 @@ public final class Recovery {
             try {
                 good.add(Snapshot.decode(SmallFiles.read(files, file)));
             } catch (InvalidSnapshotException e) {
-                notes.add(file.getFileName() + " is damaged (" + e.getMessage() + ")");
+                notes.add(file.getFileName() + " is corrupt (" + e.getMessage() + ")");
             }
         }
         boolean isWhole = !present.isEmpty() && present.get(0) == 0;
@@ -330,7 +330,7 @@ public final class Recovery {
                         gap ? null : spotHere(later.isEmpty() ? Long.MAX_VALUE : file.size()));
             }
             if (losses == Losses.ACCEPTED && state.endOffset() < state.logStartOffset()) {
-                return damagedHere("nothing is left from the log's start on", null);
+                return damagedHere("no data is left after the log start offset", null);
             }
             boolean torn = result.torn() && later.isEmpty() && losses != Losses.ACCEPTED;
             boolean isDamage = reason != null && !torn;
@@ -381,11 +381,11 @@ public final class Recovery {
         for (int i = later.size() - 1; i >= 0; i--) {
             quarantine.keep(later.get(i));
         }
-        notes.add("damage that no interrupted write explains, after index " + state.lastIndex() + ": " + reason
-                + "; what was there is kept aside"
+        notes.add("corruption that no interrupted write explains, after index " + state.lastIndex() + ": " + reason
+                + "; the removed bytes are quarantined"
                 + (losses == Losses.ACCEPTED
                         ? ""
-                        : ", and this replica does not vote until its group has taken it in anew"));
+                        : ", and this replica does not vote until its leader readmits it"));
     }
 
     private Outcome finish(FileHandle last, TailScan scan, String cutReason) throws IOException {

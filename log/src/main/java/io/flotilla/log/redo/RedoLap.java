@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  */
 public final class RedoLap {
     /** What is wrong with a damaged one. */
-    public static final String DAMAGE = "damaged: appends that had been synced cannot be read";
+    public static final String DAMAGE = "corrupt: appends that had been synced cannot be read";
 
     /** The lap of a file that nothing was written to. */
     public static final long NONE = -1;

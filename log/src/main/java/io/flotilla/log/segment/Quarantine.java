@@ -77,7 +77,7 @@ public final class Quarantine {
         }
         files.rename(temporary, copy);
         files.syncDirectory(directory);
-        LOG.warn("What stood in {} from byte {} on is kept as {}", log, from, copy.getFileName());
+        LOG.warn("Quarantined {} from byte {} on as {}", log, from, copy.getFileName());
     }
 
     /** Takes a whole segment out of the log by giving its file another name, durably. */
@@ -96,7 +96,7 @@ public final class Quarantine {
                 .filter(name -> name.endsWith(SUFFIX))
                 .count();
         if (kept >= MOST_FILES) {
-            LOG.warn("{} quarantine files are there already: what is damaged in {} is not kept", kept, log);
+            LOG.warn("{} quarantine files exist already: not keeping the corrupt bytes of {}", kept, log);
         }
         return kept < MOST_FILES;
     }

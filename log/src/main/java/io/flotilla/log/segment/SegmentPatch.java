@@ -59,7 +59,7 @@ public final class SegmentPatch {
             while (step == BatchCursor.Step.BATCH && !resumed && position < spot.end() && index <= spot.lastIndex()) {
                 String objection = objection(cursor.batch(), true);
                 if (objection != null) {
-                    return new RepairResult.Refused("what a peer has for index " + index + " " + objection);
+                    return new RepairResult.Refused("a peer's copy of index " + index + " " + objection);
                 }
                 pass(cursor.batch());
                 resumed = goesOn(file);
@@ -94,7 +94,7 @@ public final class SegmentPatch {
             return "has base offset " + batch.baseOffset() + " where " + offset + " belongs";
         }
         if (fromPeer && position + batch.sizeInBytes() > spot.end()) {
-            return "is longer than what stood there";
+            return "is longer than the batch that it replaces";
         }
         if (fromPeer && batch.isCompacted()) {
             // Nothing here is, or there would be no repair. A peer says so too, unless it is compacting just now.
@@ -143,7 +143,7 @@ public final class SegmentPatch {
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
-            return "what belongs there cannot be written: " + e.getMessage();
+            return "the repaired bytes cannot be written: " + e.getMessage();
         }
         file.sync();
         // They may have been made anew from headers that were damaged; they are made again when they are needed.

@@ -187,7 +187,7 @@ class VerifierTest {
         verify(LogFixture.ROOT);
         assertThat(problems).singleElement().satisfies(problem -> {
             assertThat(problem.damage()).isFalse();
-            assertThat(problem.what()).contains("made anew");
+            assertThat(problem.what()).contains("will rebuild");
         });
     }
 

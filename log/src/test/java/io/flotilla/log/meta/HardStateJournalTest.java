@@ -293,7 +293,7 @@ class HardStateJournalTest {
         reopen();
         disk.flip(FILE, 30, 3);
         reopen();
-        assertThat(heard).contains("damaged at byte 0");
+        assertThat(heard).contains("corrupt at byte 0");
 
         int groups = 5_000;
         for (int group = 0; group < groups; group++) {
@@ -304,7 +304,7 @@ class HardStateJournalTest {
         heard = null;
         disk.flip(FILE, size() - 30, 3);
         reopen();
-        assertThat(heard).contains("damaged at byte");
+        assertThat(heard).contains("corrupt at byte");
         long left = 0;
         for (int group = 0; group < groups; group++) {
             left += journal.load(group(group)).term() == 4 ? 1 : 0;
@@ -319,7 +319,7 @@ class HardStateJournalTest {
         disk.flip(FILE, size() - 30, 3);
         lastStop = LastStop.KILLED;
         reopen();
-        assertThat(heard).contains("damaged at byte");
+        assertThat(heard).contains("corrupt at byte");
     }
 
     @ParameterizedTest
@@ -338,7 +338,7 @@ class HardStateJournalTest {
                 disk.flip(FILE, position, 1 << bit);
                 heard = null;
                 reopen();
-                assertThat(heard).as("bit %d of byte %d", bit, position).contains("damaged at byte " + begin);
+                assertThat(heard).as("bit %d of byte %d", bit, position).contains("corrupt at byte " + begin);
                 disk.delete(DIRECTORY.resolve("hard-state.journal.1.damaged"));
             }
         }

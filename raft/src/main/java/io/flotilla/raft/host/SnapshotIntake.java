@@ -25,7 +25,7 @@ final class SnapshotIntake {
     void take(TakePart part, ByteBuf bytes) {
         long held = incoming.take(part.part(), bytes);
         if (held == IncomingSnapshot.UNUSABLE) {
-            listener.refused(part.from(), "a snapshot arrived damaged, or there is no room for it in memory");
+            listener.refused(part.from(), "a snapshot arrived corrupt, or does not fit in memory");
         }
         core.partTaken(part, held);
     }
