@@ -23,7 +23,7 @@ final class BootstrapOption {
             names = {"-b", "--bootstrap", "--bootstrap-server"},
             paramLabel = "HOST:PORT,...",
             description = {
-                "Brokers to connect to; the first that answers tells of the others.",
+                "Brokers to connect to; the first that answers names the others.",
                 "(default: bootstrap.servers of --command-config, else the environment's FLOTILLA_BOOTSTRAP, else 127.0.0.1:9092, 9093 and 9094)"
             })
     private String bootstrap;

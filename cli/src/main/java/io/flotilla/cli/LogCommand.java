@@ -107,10 +107,10 @@ final class LogCommand implements Runnable {
             description = {
                 "Check a log directory, or one partition's: checksums, order and contiguity of entries, and that indexes,",
                 "snapshots and segments agree. Says what is wrong and where.",
-                "What a crash or a running broker explains is noted; the next start puts it right."
+                "Findings that a crash or a running broker explains are only notes; the next start repairs them."
             },
             exitCodeListHeading = "%nExit codes:%n",
-            exitCodeList = {"0:no damage", "1:damage found, or the directory cannot be read", "2:wrong usage"})
+            exitCodeList = {"0:no corruption", "1:corruption found, or the directory cannot be read", "2:wrong usage"})
     int verify(
             @Parameters(
                             paramLabel = "DIR",
@@ -152,7 +152,7 @@ final class LogCommand implements Runnable {
                             totals.bytes(),
                             totals.entries(),
                             totals.records(),
-                            totals.damages() == 0 ? "no damage" : totals.damages() + " damaged places");
+                            totals.damages() == 0 ? "no corruption" : totals.damages() + " corrupt ranges");
             return;
         }
         Map<String, Object> object = new LinkedHashMap<>();

@@ -23,11 +23,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "recover",
         description = {
-            "Let one surviving replica go on alone when a majority of a partition's replicas is lost for good; one that is damaged"
-                    + " with what comes before the damage. Where none has anything left, let the partition begin anew, empty.",
-            "Without --unsafe --yes it only tells what would be done, and what is at risk. Records that only the lost"
-                    + " replicas had are gone afterwards, acknowledged or not; and the lost replicas must never come back"
-                    + " with what they had."
+            "Force one surviving replica to lead when a majority of a partition's replicas is lost for good. A corrupt replica"
+ + " keeps the records before the corruption. If no replica has any data, the partition restarts empty.",
+            "Without --unsafe --yes it only shows the plan and what is at risk. Records that only the lost replicas had are"
+ + " gone afterwards, acknowledged or not; and the lost replicas must never come back with their old data."
         })
 final class RecoverCommand implements Runnable {
     /** How long brokers may take to open their replicas once the metadata is led again. */
@@ -50,7 +49,7 @@ final class RecoverCommand implements Runnable {
     @Option(names = "--all", description = "All partitions that have lost their majority.")
     private boolean all;
 
-    @Option(names = "--unsafe", description = "Say that you know that records can be lost.")
+    @Option(names = "--unsafe", description = "Confirm that records can be lost.")
     private boolean unsafe;
 
     @Option(names = "--yes", description = "Do it.")
@@ -122,8 +121,8 @@ final class RecoverCommand implements Runnable {
             throw new CommandException("no replica is left of " + String.join(", ", failed));
         }
         if (!unsaid.isEmpty()) {
-            throw new CommandException("left as they are, for more of them may be saved: " + String.join(", ", unsaid)
-                    + ". Name them where they are to go on with what is said of them without --yes");
+            throw new CommandException("skipped, because more of their records may still be saved: " + String.join(", ", unsaid)
+                    + ". Run without --yes to see what would be lost, then name these partitions");
         }
     }
 

@@ -28,7 +28,7 @@ final class RecoveryFormat {
         out.printf("%s%s%n", recovery.name(), recovery.isMetadata() ? ", the cluster's metadata" : "");
         out.println("  " + recovery.quorum());
         if (recovery.survivor() < 0) {
-            out.println("  No replica is left that could go on.");
+            out.println("  No replica is left to recover from.");
             out.println();
             return;
         }
@@ -60,9 +60,9 @@ final class RecoveryFormat {
         Replica chosen = recovery.chosen();
         long committed = chosen.highWatermark();
         long end = chosen.logEndOffset();
-        out.printf("  Goes on alone: broker %d, which has most of the log.%n", recovery.survivor());
+        out.printf("  Recovers from: broker %d, which has most of the log.%n", recovery.survivor());
         if (chosen.forgetful()) {
-            out.println("  Its own disk has lost some of what it once acknowledged, and there is no better one.");
+            out.println("  This replica has also lost records that it acknowledged, but there is no better one.");
         }
         out.printf(
                 "  Kept: %s.%n",
@@ -71,15 +71,15 @@ final class RecoveryFormat {
                         : "no offset is known to be committed");
         if (end > committed) {
             out.printf(
-                    "  At risk: offsets %d to %d are held by broker %d but not known to be committed. They will be, even"
-                            + " where others were acknowledged in their place.%n",
+                    "  At risk: offsets %d to %d are held by broker %d but not known to be committed."
+ + " Recovery commits them, even if other records were acknowledged at these offsets.%n",
                     committed, end - 1, recovery.survivor());
         }
         out.printf("  Lost: every record from offset %d on that %s acknowledged.%n", end, brokers(recovery.lost()));
         if (recovery.isMetadata()) {
             out.println(
-                    "  These are changes of topics and of their settings. Look at retention at once afterwards: by what is left of its"
-                            + " settings data may be too old, and is deleted.");
+                    "  These are changes of topics and of their settings. Check retention right"
+ + " after the recovery: older settings return, and may delete data.");
         }
         out.println();
     }
@@ -87,26 +87,26 @@ final class RecoveryFormat {
     private static void printNewMetadata(Recovery recovery, PrintWriter out) {
         int broker = recovery.survivor();
         if (recovery.isDamaged()) {
-            out.printf("  Damaged on broker %d: %s%n", broker, recovery.chosen().problem());
+            out.printf("  Corrupt on broker %d: %s%n", broker, recovery.chosen().problem());
         }
-        out.printf("  Begins anew: on broker %d, with the topics whose logs it has.%n", broker);
+        out.printf("  Re-created: on broker %d, with the topics whose logs it has.%n", broker);
         out.println("  Kept: all records of these topics, and the offsets that groups have committed.");
         out.println(
-                "  Lost: what was set on topics and brokers. The topics delete nothing until their cleanup.policy, retention.ms and"
-                        + " retention.bytes are set again. What there is of the old metadata stays beside the new, in a directory that ends"
+                "  Lost: the configuration of topics and brokers. The topics delete nothing until their cleanup.policy, retention.ms and"
+                        + " retention.bytes are set again. The remains of the old metadata are kept in a directory that ends"
                         + " in -stray.");
         out.println(
-                "  Refused while other brokers of the cluster live, for they have a copy: ask one of them what it has, with -b.");
+                "  Refused while other brokers of the cluster are running, because they have a copy: inspect one of them with -b.");
         out.println();
     }
 
     private static void printDamaged(Recovery recovery, PrintWriter out) {
         Replica chosen = recovery.chosen();
-        out.printf("  Damaged on broker %d: %s%n", recovery.survivor(), chosen.problem());
+        out.printf("  Corrupt on broker %d: %s%n", recovery.survivor(), chosen.problem());
         if (recovery.beginsAnew()) {
-            out.printf("  Begins anew: on broker %d, empty, from offset 0.%n", recovery.survivor());
+            out.printf("  Re-created: on broker %d, empty, from offset 0.%n", recovery.survivor());
             out.println(
-                    "  Lost: every record it ever had. What there is of its log stays beside the new one, in a directory that"
+                    "  Lost: every record it ever had. The remains of its log are kept in a directory that"
                             + " ends in -stray.");
         } else {
             printBeforeDamage(recovery, chosen, out);
@@ -119,29 +119,28 @@ final class RecoveryFormat {
 
     private static void printBeforeDamage(Recovery recovery, Replica chosen, PrintWriter out) {
         long soundEnd = chosen.highWatermark();
-        out.printf("  Goes on alone: broker %d, with what comes before the damage.%n", recovery.survivor());
+        out.printf("  Recovers from: broker %d, with the records before the corruption.%n", recovery.survivor());
         out.printf(
                 "  Kept: %s.%n",
                 soundEnd > chosen.logStartOffset()
                         ? "offsets %d to %d".formatted(chosen.logStartOffset(), soundEnd - 1)
                         : "no record");
         out.printf(
-                "  Lost: %s. What there is of it stays beside the log, in files that end in .quarantine.%n",
+                "  Lost: %s. Their remains are kept beside the log, in files that end in .quarantine.%n",
                 chosen.logEndOffset() > soundEnd
                         ? "offsets %d to %d".formatted(soundEnd, chosen.logEndOffset() - 1)
                         : "every record from offset %d on".formatted(soundEnd));
     }
 
     private static void printBeginning(Recovery recovery, PrintWriter out) {
-        out.println("  Nothing of it is left on the brokers that answer: their replicas are empty.");
-        out.printf("  Begins anew: on broker %d, empty, from offset 0.%n", recovery.survivor());
+        out.println("  The replicas on the brokers that answer are empty.");
+        out.printf("  Re-created: on broker %d, empty, from offset 0.%n", recovery.survivor());
         out.println("  Lost: every record it ever had"
                 + (recovery.untold().isEmpty()
                         ? "."
                         : ", also what %s may still have.".formatted(brokers(recovery.untold()))));
         if (recovery.topic().equals(TopicNames.CONSUMER_OFFSETS)) {
-            out.println("  With it go the offsets that some groups have committed: their consumers begin where their"
-                    + " auto.offset.reset says.");
+            out.println("  Some groups lose their committed offsets: their consumers restart according to auto.offset.reset.");
         }
         out.println();
     }
@@ -163,10 +162,9 @@ final class RecoveryFormat {
                 + (lost.isEmpty()
                         ? ""
                         : " Make sure first that " + brokers(lost)
-                                + " cannot come back with the data they had: wipe their log.dirs, or see to it that they stay"
-                                + " down."));
+                                + " cannot come back with the data they had: wipe their log.dirs, or keep them down."));
         if (!emptied.isEmpty()) {
-            out.println("Where a disk that " + brokers(emptied) + " had before still works, start on that instead.");
+            out.println("If a disk that " + brokers(emptied) + " had before still works, start on that instead.");
         }
         String names = all ? "--all" : needed.stream().map(Recovery::name).collect(Collectors.joining(" "));
         out.println("Then: flotilla partition recover --unsafe --yes " + names);

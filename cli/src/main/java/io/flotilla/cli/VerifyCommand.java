@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "verify",
         description = {
             "Compare what all replicas of a partition have committed, by checksums of what is on their disks.",
-            "Damage found on the way is repaired by the brokers. Exit code 1: replicas differ, are damaged, or do not"
+            "The brokers repair any corruption that this finds. Exit code 1: replicas differ, are corrupt, or do not"
                     + " answer."
         })
 final class VerifyCommand implements Callable<Integer> {

@@ -95,7 +95,7 @@ class LogCommandTest {
         Files.createSymbolicLink(broker.resolve("data"), directory);
         for (Path folder : new Path[] {broker, cluster}) {
             assertThat(flotilla("log", "verify", folder)).isZero();
-            assertThat(out()).startsWith("1 partitions").contains("no damage");
+            assertThat(out()).startsWith("1 partitions").contains("no corruption");
             assertThat(flotilla("log", "dump", folder)).isZero();
             assertThat(out()).contains("raft-entry").doesNotContain("flotilla.log");
         }
@@ -157,7 +157,7 @@ class LogCommandTest {
     @Test
     void verifies() throws IOException {
         assertThat(flotilla("log", "verify", directory)).isZero();
-        assertThat(out()).isEqualTo("1 partitions, 1 segments, 172 bytes, 2 entries, 1 records: no damage\n");
+        assertThat(out()).isEqualTo("1 partitions, 1 segments, 172 bytes, 2 entries, 1 records: no corruption\n");
         try (RandomAccessFile file = new RandomAccessFile(segment().toFile(), "rw")) {
             file.seek(107);
             file.write(file.read() + 1);
@@ -165,7 +165,7 @@ class LogCommandTest {
         assertThat(flotilla("log", "verify", directory)).isEqualTo(1);
         assertThat(out())
                 .contains("DAMAGE  " + segment() + " at byte 88: CRC mismatch")
-                .contains("1 damaged places");
+                .contains("1 corrupt ranges");
         assertThat(flotilla("log", "verify", directory, "--json")).isEqualTo(1);
         assertThat(new ObjectMapper()
                         .readTree(out().lines().findFirst().orElseThrow())

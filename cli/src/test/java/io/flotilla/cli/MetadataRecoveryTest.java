@@ -135,7 +135,7 @@ class MetadataRecoveryTest extends CommandFixture {
 
         run("partition", "recover", "--all", "-b", address);
         assertThat(out())
-                .contains("__cluster_metadata-0", "Kept: all records", "Lost: what was set", "Nothing was done");
+                .contains("__cluster_metadata-0", "Kept: all records", "Lost: the configuration", "Nothing was done");
         assertThat(broker.ready()).isNotDone();
 
         recover();
@@ -169,7 +169,7 @@ class MetadataRecoveryTest extends CommandFixture {
             Await.until("broker 2 has a link to broker 1", () -> hasLink(metrics));
             assertThat(flotilla("partition", "recover", "--unsafe", "--yes", "__cluster_metadata-0", "-b", address))
                     .isNotZero();
-            assertThat(err()).contains("other brokers of this cluster live", "[2]");
+            assertThat(err()).contains("other brokers of this cluster are running", "[2]");
             broker.shutdown();
 
             Map<String, String> properties = new TreeMap<>(config.explicit());

@@ -95,7 +95,7 @@ public final class ReplicaComparison implements AutoCloseable {
                 waitsForNobody = last >= 0;
                 last = -1;
                 if (!waitsForNobody && next <= replica.commitIndex()) {
-                    String message = "has committed no more than this, and others have";
+                    String message = "has committed only up to here, while others have more";
                     note(new Finding(reference, Kind.NOT_COMPARED, endOffset, -1, message), findings);
                     left.remove(0);
                 }
@@ -160,7 +160,7 @@ public final class ReplicaComparison implements AutoCloseable {
                 comparable.put(broker, answer);
             } else {
                 String message =
-                        "compaction, which each replica does for itself, has been here: read, and not compared";
+                        "read but not compared, because each replica compacts this range on its own";
                 note(new Finding(broker, Kind.NOT_COMPARED, here.firstOffset(), -1, message), findings);
             }
         });

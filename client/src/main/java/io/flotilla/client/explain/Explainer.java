@@ -110,11 +110,11 @@ public final class Explainer {
 
     private String whatIsLeft() {
         if (now.isNothingLeft()) {
-            return "The brokers that answer have nothing of it left.";
+            return "The brokers that answer have none of its data.";
         }
         boolean isDamaged =
                 now.authority() == null && now.replicas().values().stream().anyMatch(Situation::isDamaged);
-        return isDamaged ? "What is left of it is damaged." : "What is committed is kept.";
+        return isDamaged ? "Its remaining data is corrupt." : "Committed records are safe.";
     }
 
     private Offsets offsets() {

@@ -41,12 +41,12 @@ final class ProgressFindings {
                     && then.lastIndex() > then.syncedIndex();
             if (stuck) {
                 findings.add(new Finding(
-                        "Broker %d has %s in memory that its disk does not take: synced up to index %d, and no further."
+                        "Broker %d has %s in memory that its disk has not synced: it is stuck at index %d."
                                 .formatted(
                                         broker,
                                         Words.entries(replica.lastIndex() - replica.syncedIndex()),
                                         replica.syncedIndex()),
-                        "look at the disk of broker " + broker));
+                        "check the disk of broker " + broker));
             }
         });
     }
@@ -75,7 +75,7 @@ final class ProgressFindings {
             return "the leader cannot reach its replica";
         }
         return switch (ReplicationState.values()[follower.state()]) {
-            case PROBE -> "the leader is asking where its log agrees with the leader's";
+            case PROBE -> "the leader is probing where the two logs match";
             case SNAPSHOT -> "it is being sent a snapshot, because the leader's log no longer reaches back so far";
             case REPLICATE ->
                 "it does not acknowledge what it is sent (%d bytes under way)".formatted(follower.inflightBytes());

@@ -50,7 +50,7 @@ final class QuorumFindings {
                     text,
                     "start %s with a disk that has the partition. Only if that is impossible for good: flotilla partition recover"
                                     .formatted(Words.brokers(missing))
-                            + " --unsafe %s, which lets it begin anew, empty".formatted(now.name())));
+                            + " --unsafe %s, which re-creates it empty".formatted(now.name())));
             return false;
         }
         int more = now.lacking(voters);
@@ -58,7 +58,7 @@ final class QuorumFindings {
                 text,
                 "%s %s. Only if that is impossible for good: flotilla partition recover --unsafe %s"
                         .formatted(
-                                missing.stream().allMatch(now::isDamaged) ? "mend the log on" : "bring back",
+                                missing.stream().allMatch(now::isDamaged) ? "repair the log on" : "bring back",
                                 missing.size() == more
                                         ? Words.brokers(missing)
                                         : "%s of brokers %s".formatted(more == 1 ? "one" : more, Words.ids(missing)),
@@ -76,14 +76,14 @@ final class QuorumFindings {
                                                 entry.getKey(), entry.getValue().term()))
                                 .reduce((a, b) -> a + ", " + b)
                                 .orElse("none")),
-                "look again; if it stays so, look for broken links below and for warnings in the brokers' logs"));
+                "run this again; if nothing changes, look for broken links below and for warnings in the brokers' logs"));
     }
 
     private void formerLeaders() {
         for (int broker : now.claimants()) {
             if (broker != now.leader()) {
                 findings.add(new Finding(
-                        "Broker %d still takes itself for the leader, in term %d, but term %d has begun since. It can commit"
+                        "Broker %d still considers itself the leader, in term %d, but term %d has begun since. It can commit"
                                         .formatted(
                                                 broker,
                                                 now.replicas().get(broker).term(),
@@ -132,7 +132,7 @@ final class QuorumFindings {
                     findings.add(new Finding(
                             "Brokers %d and %d do not hear each other, though both answer: the link between them is broken."
                                     .formatted(hosts.get(i), hosts.get(j)),
-                            "look at the network between the two, and at their addresses in controller.quorum.voters and"
+                            "check the network between the two, and their addresses in controller.quorum.voters and"
                                     + " advertised.listeners"));
                 }
             }

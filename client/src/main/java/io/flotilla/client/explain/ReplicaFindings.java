@@ -31,13 +31,13 @@ final class ReplicaFindings {
         String text = "Broker %d cannot open its replica and keeps the files as they are: %s"
                 .formatted(broker, replica.problem());
         if (!Situation.isDamaged(replica)) {
-            return new Finding(text, "see to the cause, then restart broker " + broker);
+            return new Finding(text, "fix the cause, then restart broker " + broker);
         }
         long start = replica.logStartOffset();
         long end = replica.highWatermark();
         return new Finding(
                 text + (end > start ? ". Offsets %d to %d come before that".formatted(start, end - 1) : ""),
-                "put back what is damaged, if there is a copy of it, and restart broker " + broker);
+                "restore the corrupt files, if you have a copy, and restart broker " + broker);
     }
 
     /** Brokers that did not answer at all. */
@@ -61,7 +61,7 @@ final class ReplicaFindings {
                 findings.add(new Finding(
                         "Broker %d has stopped its replica and keeps the files as they are: %s"
                                 .formatted(broker, problem),
-                        "see to the cause, then restart broker " + broker));
+                        "fix the cause, then restart broker " + broker));
             case ReplicaCodes.NOT_OPENED ->
                 findings.add(
                         problem == null
@@ -69,7 +69,7 @@ final class ReplicaFindings {
                                 : notOpened(broker, replica));
             case ReplicaCodes.NONE, ReplicaCodes.UNKNOWN ->
                 findings.add(new Finding(
-                        "Broker %d does not know that it is to have a replica: the cluster metadata it has ends at offset %d."
+                        "Broker %d does not know that it is assigned a replica: the cluster metadata it has ends at offset %d."
                                 .formatted(broker, now.metadataOffset(broker)),
                         "flotilla partition explain __cluster_metadata-0 tells whether metadata reaches it"));
             default -> {
@@ -81,9 +81,9 @@ final class ReplicaFindings {
                             null));
                 } else if (replica.forgetful()) {
                     findings.add(new Finding(
-                            "Broker %d has lost what its replica once acknowledged, so it does not vote until it has been"
+                            "Broker %d has lost records that its replica acknowledged, so it does not vote until the leader"
                                             .formatted(broker)
-                                    + " taken out of the voters and in again.",
+                                    + " readmits it.",
                             now.halves().stream().allMatch(now::hasMajority)
                                     ? null
                                     : "if the disk that it used last is still there, start it on that"));
@@ -93,19 +93,19 @@ final class ReplicaFindings {
                             "Broker %d may lack the newest records that its replica acknowledged before they were on disk"
                                             .formatted(broker)
                                     + " (write.caching), as its machine lost power or its disk failed. Until it has caught up with a"
-                                    + " leader, its vote counts only where all voters are there to vote.",
+                                    + " leader, its vote counts only if all voters take part.",
                             null));
                 }
                 if (replica.loss() != null) {
                     findings.add(new Finding(
-                            "Broker %d has damaged records that no other replica has: %s"
+                            "Broker %d has corrupt records that no other replica has: %s"
                                     .formatted(broker, replica.loss()),
-                            "consumers that fail there go on where they seek to a later offset"));
+                            "consumers that fail there can continue by seeking to a later offset"));
                 }
                 if (problem != null) {
                     findings.add(new Finding(
-                            "Broker %d takes no new records when it leads: %s".formatted(broker, problem),
-                            "delete topics or records, or make that disk larger"));
+                            "Broker %d refuses new records when it leads: %s".formatted(broker, problem),
+                            "delete topics or records, or enlarge that disk"));
                 }
             }
         }

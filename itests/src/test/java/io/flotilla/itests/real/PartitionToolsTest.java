@@ -98,7 +98,7 @@ final class PartitionToolsTest {
                                 "__cluster_metadata-0, the cluster's metadata",
                                 "orders-0\n  2 of 3 voters (1, 2 and 3) are needed to elect a leader and to commit; only broker 1"
                                         + " answers",
-                                "Goes on alone: broker 1",
+                                "Recovers from: broker 1",
                                 "Kept: offsets 0 to 99",
                                 "payments-2",
                                 "Nothing was done",
@@ -142,7 +142,7 @@ final class PartitionToolsTest {
         cluster.startBroker(1);
         Await.untilAsserted(
                 () -> assertThat(flotilla("recover", "--all").orFail().output())
-                        .contains("__cluster_metadata-0, the cluster's metadata", "Goes on alone: broker 1"));
+                        .contains("__cluster_metadata-0, the cluster's metadata", "Recovers from: broker 1"));
         assertThat(flotilla("recover", "--unsafe", "--yes", "--all").orFail().output())
                 .contains("__cluster_metadata-0: broker 1 is the only voter now")
                 .contains("orders-0: broker 1 is the only voter now", "It serves offsets 0 to 99");
