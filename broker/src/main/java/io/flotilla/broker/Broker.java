@@ -70,7 +70,7 @@ public final class Broker {
         this.listener = new ListenerComponent(parts, authentication.authenticators());
         this.components = new Components(components(controller, authentication, http), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
-        this.registration = new Registration(config, parts, why -> giveUp("It is refused by the cluster: " + why));
+        this.registration = new Registration(config, parts, why -> giveUp("The cluster refused its registration: " + why));
         this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
         parts.install(components);
@@ -188,20 +188,20 @@ public final class Broker {
         Replica metadata = parts.metadataReplica();
         if (directories.working().findAny().isEmpty()) {
             giveUp(
-                    "All log directories have failed. Repair or replace the disks, and restart this broker; what it has lost"
-                            + " is fetched from the others");
+                    "All log directories have failed. Repair or replace the disks, and restart"
+ + " this broker; it re-replicates its data from the other brokers");
         } else if (metadata != null && metadata.directory().failure() != null) {
             giveUp("Log directory " + metadata.directory().path()
-                    + " has failed, which holds the cluster metadata. Repair"
+                    + " has failed, and it holds the cluster metadata. Repair"
                     + " or replace the disk, and restart this broker; or take the directory out of log.dirs");
         } else if (!readiness.isCurrent() && metadata != null && metadata.isFailed()) {
             giveUp(
-                    "Its replica of the cluster metadata has stopped; the message above says why. Where the cluster went on without what"
-                            + " this broker had, after an unsafe recovery, move __cluster_metadata-0 out of its log directory and start"
-                            + " it again. The data of this broker is unharmed");
+                    "Its replica of the cluster metadata has stopped; the message above says why. If an"
+ + " unsafe recovery discarded entries that this broker had, move __cluster_metadata-0 out"
+ + " of its log directory and start it again. The data of this broker is unharmed");
         } else if (!readiness.isCurrent() && parts.metadata().isBroken()) {
             giveUp(
-                    "It cannot read the cluster metadata; the message above says what of it. Where other brokers run a newer version,"
+                    "It cannot read the cluster metadata; the message above says why. If other brokers run a newer version,"
                             + " install that here too. The data of this broker is unharmed");
         } else if (readiness.isRegistered()) {
             registration.look();
@@ -224,7 +224,7 @@ public final class Broker {
             settling = true;
             parts.replicas().settle(image).whenComplete((nothing, failure) -> {
                 if (failure != null) {
-                    giveUp("What is in its log directories cannot be told: " + failure);
+                    giveUp("Failed to reconcile log directories with cluster metadata: " + failure);
                 } else if (!stopping) {
                     readiness.current();
                     // First the one by which logs were found to be wanted: what was deleted since is deleted as a
@@ -294,7 +294,7 @@ public final class Broker {
                 LOG.info("Broker {} stops", config.nodeId());
                 handOver(deadline()).thenComposeAsync(nothing -> close(), loop).whenComplete((nothing, failure) -> {
                     if (failure != null) {
-                        LOG.error("Not everything could be closed in good order", failure);
+                        LOG.error("Failed to shut down cleanly", failure);
                     }
                     parts.close().whenComplete((done, refused) -> closed.complete(null));
                 });

@@ -27,15 +27,15 @@ final class BrokerGauges {
                 .follow(() -> replicas.opening().waiting());
         metrics.gauge("flotilla_recovery_scanned_bytes", "Bytes of logs read and checked when replicas were opened")
                 .follow(() -> replicas.opening().scannedBytes());
-        metrics.gauge("flotilla_replicas_stopped", "Replicas that have stopped because of damage or a failed disk")
+        metrics.gauge("flotilla_replicas_stopped", "Replicas that have stopped because of corruption or a failed disk")
                 .follow(() -> replicas.damaged().size()
                         + replicas.all().stream().filter(Replica::isFailed).count());
         count(
                 metrics.gauge(
-                        "flotilla_members_changing", "Partitions led here whose members are not the wanted ones yet"),
+                        "flotilla_members_changing", "Partitions led here that have not reached their target assignment"),
                 replicas,
                 replica -> replica.membership().isPending());
-        metrics.gauge("flotilla_members_lag", "Entries that new replicas of partitions led here have still to copy")
+        metrics.gauge("flotilla_members_lag", "Entries that new replicas of partitions led here still have to copy")
                 .follow(() -> replicas.all().stream()
                         .mapToLong(replica -> replica.membership().lag())
                         .sum());

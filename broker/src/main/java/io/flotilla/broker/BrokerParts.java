@@ -257,7 +257,7 @@ final class BrokerParts {
                     try {
                         directory.joinCluster(id);
                     } catch (IOException e) {
-                        LOG.error("{} cannot note which cluster it belongs to", directory.path(), e);
+                        LOG.error("Failed to record the cluster id in {}", directory.path(), e);
                     }
                 }));
     }

@@ -134,7 +134,7 @@ final class MetadataBirth {
         }
         answers.put(voter, begun);
         if (begun) {
-            LOG.info("Broker {} has cluster metadata and this broker has none: it is learnt from the others", voter);
+            LOG.info("Broker {} has cluster metadata and this broker has none: replicating it from the others", voter);
             found.complete(List.of());
         } else {
             decide();

@@ -58,8 +58,8 @@ final class Readiness {
             return null;
         }
         return registered
-                ? "without the cluster's metadata yet; if that lasts, this broker and the one that leads the metadata do not reach each"
-                        + " other: see controller.quorum.voters of both, and advertised.listeners here"
+                ? "waiting for the cluster metadata; if this lasts, this broker and the metadata leader cannot"
+ + " reach each other: check controller.quorum.voters of both, and advertised.listeners here"
                 : "not registered with the cluster yet";
     }
 
@@ -70,7 +70,7 @@ final class Readiness {
                         voter.getKey() != config.nodeId() && !parts.peers().isConnected(voter.getKey()))
                 .map(voter -> "broker " + voter.getKey() + " at " + voter.getValue())
                 .toList();
-        return unreached.isEmpty() ? null : "not reached from here: " + String.join(", ", unreached);
+        return unreached.isEmpty() ? null : "cannot reach these metadata voters: " + String.join(", ", unreached);
     }
 
     /** What is missing, and why, for people. */

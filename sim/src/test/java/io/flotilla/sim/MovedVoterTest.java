@@ -22,7 +22,7 @@ class MovedVoterTest {
         cluster.run(5_000);
         assertThat(broker.isReady()).isFalse();
         assertThat(broker.broker().health().problems())
-                .contains("not reached from here: broker " + leader + " at 10.0.0.9:9092")
-                .anyMatch(problem -> problem.contains("do not reach each other: see controller.quorum.voters of both"));
+                .contains("cannot reach these metadata voters: broker " + leader + " at 10.0.0.9:9092")
+                .anyMatch(problem -> problem.contains("cannot reach each other: check controller.quorum.voters of both"));
     }
 }

@@ -159,8 +159,8 @@ public final class TopicProperties {
             oneOf("compression.type", "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")
                     .byDefault("producer")
                     .doc(
-                            "How batches are stored: producer keeps them as they come. With anything else the leader compresses"
-                                    + " those anew that come otherwise, which costs its processor and delays other requests."),
+                            "How batches are stored: producer keeps them as they come. With anything else the leader"
+ + " recompresses batches that use another codec, which costs CPU and delays other requests."),
             as(LogProperties.COMPRESSION_TYPE));
 
     public static final TopicProperty<Integer> GZIP_LEVEL =

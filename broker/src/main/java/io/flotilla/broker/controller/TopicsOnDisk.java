@@ -46,8 +46,8 @@ final class TopicsOnDisk {
         List<MachineRecord> records = new ArrayList<>();
         last.values().forEach(log -> add(log, records));
         LOG.warn(
-                "The cluster metadata begins anew with the topics whose logs are here: {}. What was set on them is lost, so they delete nothing"
-                        + " until their cleanup.policy, retention.ms and retention.bytes are set again",
+                "Re-created the cluster metadata from the topics whose logs are here: {}. Their configuration is lost, so"
+ + " they delete nothing until their cleanup.policy, retention.ms and retention.bytes are set again",
                 last.keySet());
         return records;
     }

@@ -61,7 +61,7 @@ final class Loader {
         if (failure != null) {
             if (!finished) {
                 LOG.warn(
-                        "{}: reading at offset {} failed and is tried again: {}",
+                        "{}: reading at offset {} failed; retrying: {}",
                         name,
                         replay.next(),
                         failure.toString());

@@ -184,8 +184,8 @@ final class Tenure<S extends StateMachine> {
         if (failure instanceof NotLeaderException lost) {
             end(lost);
         } else if (failure != null) {
-            LOG.error("{}: cannot be loaded; another broker is to lead it", name, failure);
-            end(new LoadingException(name + " could not be loaded here, so another broker is to lead it"));
+            LOG.error("{}: failed to load the coordinator's state; handing leadership to another broker", name, failure);
+            end(new LoadingException(name + " could not be loaded here, so its leadership moves to another broker"));
             onUnreadable.accept(this);
         } else {
             refusal = null;
@@ -404,7 +404,7 @@ final class Tenure<S extends StateMachine> {
         Level level = failure instanceof NotLeaderException ? Level.INFO : Level.WARN;
         LOG.atLevel(level)
                 .log(
-                        "{}: the log refused a batch, so its state is loaded again from what is in it: {}",
+                        "{}: the log refused a batch, so the coordinator reloads its state from the log: {}",
                         name,
                         failure.toString());
         end(new LoadingException(name + " is loading again"));

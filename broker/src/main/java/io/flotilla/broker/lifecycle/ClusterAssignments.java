@@ -129,7 +129,7 @@ public final class ClusterAssignments implements Assignments {
                         // Mostly another assignment that came just then, and that the leader will carry out next.
                         case INVALID_REQUEST, INVALID_REPLICA_ASSIGNMENT, UNKNOWN_TOPIC_OR_PARTITION ->
                             LOG.debug(
-                                    "{}: its members {} were reported, in vain: {}",
+                                    "{}: failed to report its members {} to the metadata leader: {}",
                                     partition,
                                     ids,
                                     response.errorMessage());

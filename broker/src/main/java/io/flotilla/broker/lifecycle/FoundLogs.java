@@ -74,11 +74,11 @@ public final class FoundLogs {
         try {
             OptionalLong noted = directory.notes().registered();
             if (noted.isPresent() && noted.getAsLong() != since(directory)) {
-                LOG.warn("Log directory {} is back after this broker has been without it", directory.path());
+                LOG.warn("Log directory {} is back after this broker ran without it", directory.path());
                 returned.put(directory, noted.getAsLong());
             }
         } catch (IOException e) {
-            fail(directory, "since when it belongs to this broker cannot be read", e);
+            fail(directory, "failed to read its registration with this broker", e);
         }
     }
 
@@ -90,12 +90,12 @@ public final class FoundLogs {
                 directory.notes().noteRegistered(since);
             }
         } catch (NoSpaceException e) {
-            LOG.warn("Since when {} belongs to this broker cannot be noted: {}", directory.path(), e.getMessage());
+            LOG.warn("Failed to record the registration of {} with this broker: {}", directory.path(), e.getMessage());
             if (returned.containsKey(directory)) {
-                fail(directory, "since when it belongs to this broker cannot be noted", e);
+                fail(directory, "failed to record its registration with this broker", e);
             }
         } catch (IOException e) {
-            fail(directory, "since when it belongs to this broker cannot be noted", e);
+            fail(directory, "failed to record its registration with this broker", e);
         }
     }
 
@@ -128,16 +128,16 @@ public final class FoundLogs {
                 continue;
             }
             if (image.isDeleted(found.topicId())) {
-                deleteIfThereIsRoom(directory, found, "its topic was deleted while this broker was away");
+                deleteIfThereIsRoom(directory, found, "its topic was deleted while this broker was down");
             } else if (topic == null || found.partition() >= topic.partitions()) {
                 setAside(directory, found, "it is unknown to the cluster's metadata");
             } else if (topic.assignments().get(found.partition()).isHostedBy(nodeId)) {
                 continue;
             } else if (mayHaveKnownMore) {
                 // It may have moved here, and the others have deleted theirs, in records that the cluster has lost.
-                setAside(directory, found, "its partition lives on other brokers, as far as the cluster still knows");
+                setAside(directory, found, "the cluster metadata assigns its partition to other brokers, but may have lost entries");
             } else {
-                deleteIfThereIsRoom(directory, found, "its partition lives on other brokers");
+                deleteIfThereIsRoom(directory, found, "its partition is assigned to other brokers");
             }
         }
     }
@@ -171,7 +171,7 @@ public final class FoundLogs {
         } catch (ShortageException e) {
             throw new UncheckedIOException(e);
         } catch (IOException e) {
-            LOG.error("{} was to be deleted and is not: {}", logId.directoryName(), why, e);
+            LOG.error("Failed to delete {}: {}", logId.directoryName(), why, e);
         }
     }
 
@@ -195,14 +195,14 @@ public final class FoundLogs {
                     forgetVotes(directory, log);
                 }
             } catch (IOException e) {
-                fail(directory, "it cannot be noted that " + log.directoryName() + " may be out of date", e);
+                fail(directory, "failed to record that " + log.directoryName() + " may be out of date", e);
                 return;
             }
         }
         if (count > 0) {
             LOG.warn(
-                    "What the {} replicas in {} have done meanwhile in other directories is unknown: they do not vote until their"
-                            + " groups have taken them in anew, which leaders see to by themselves",
+                    "The {} replicas in {} may be outdated, because they may have run in other directories"
+ + " meanwhile: they do not vote until their leaders readmit them, which is automatic",
                     count,
                     directory.path());
         }
@@ -293,7 +293,7 @@ public final class FoundLogs {
         try {
             return new Copy(directory, isForgetful(directory, log), LogMove.movedFrom(directory, log));
         } catch (IOException e) {
-            fail(directory, log.directoryName() + " cannot be looked at", e);
+            fail(directory, log.directoryName() + " cannot be inspected", e);
             return null;
         }
     }

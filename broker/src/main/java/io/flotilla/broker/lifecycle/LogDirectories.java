@@ -167,7 +167,7 @@ public final class LogDirectories {
                 canTell ? holding.stream().sorted(byAge).toList() : holding;
         int last = holding.size() - 1;
         if (!canTell || byAge.compare(oldestFirst.get(last - 1), oldestFirst.get(last)) == 0) {
-            return ", and nothing tells which that is: move the others out of their directories";
+            return ", and the broker cannot tell which that is: move the others out of their directories";
         }
         return ", which is that in %s: move %s out of %s"
                 .formatted(oldestFirst.get(last).path(), METADATA.directoryName(), paths(oldestFirst.subList(0, last)));
@@ -202,8 +202,8 @@ public final class LogDirectories {
     private void reportUnusable() {
         if (!unusable.isEmpty()) {
             LOG.error(
-                    "{}. This broker starts without it: replicas in it that others have too are made anew elsewhere on this"
-                            + " broker. Repair or mount it and restart, or take it out of log.dirs",
+                    "{}. This broker starts without it: it re-replicates the affected partitions from other brokers"
+ + " into its other directories. Repair or mount it and restart, or take it out of log.dirs",
                     describeUnusable());
         }
     }
@@ -347,9 +347,9 @@ public final class LogDirectories {
             try {
                 directory.upkeep(minFreeBytes);
             } catch (ShortageException e) {
-                LOG.debug("{} is still to be waited for", directory.path(), e);
+                LOG.debug("{} is not usable yet", directory.path(), e);
             } catch (IOException e) {
-                directory.fail("it cannot be told how much space it has", e);
+                directory.fail("failed to read its free space", e);
             }
         });
     }

@@ -76,9 +76,9 @@ final class MetadataMembers {
             }
             return true;
         } catch (ShortageException e) {
-            LOG.warn("Who votes on the cluster metadata is not changed before it can be noted: {}", e.getMessage());
+            LOG.warn("Postponing the change of metadata voters until it can be recorded on disk: {}", e.getMessage());
         } catch (IOException e) {
-            directory.fail("it cannot be noted that others vote on the cluster metadata", e);
+            directory.fail("failed to record that other brokers vote on the cluster metadata", e);
         }
         return false;
     }

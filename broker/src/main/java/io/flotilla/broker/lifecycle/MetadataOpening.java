@@ -95,9 +95,9 @@ final class MetadataOpening {
 
     private static void reportLoss() {
         LOG.error(
-                "The cluster metadata is lost, and no other broker is known to have it. The data of all topics is as it was. Put"
+                "The cluster metadata is lost, and no other broker is known to have it. The data of all topics is intact. Put"
                         + " __cluster_metadata-0 back if you have a copy, and restart this broker; if the cluster has other voters now, name them in"
-                        + " controller.quorum.voters. Otherwise see what can be done: bin/flotilla partition recover __cluster_metadata-0");
+                        + " controller.quorum.voters. Otherwise list the options with: bin/flotilla partition recover __cluster_metadata-0");
     }
 
     /** Somebody has the metadata begin anew: what to open the replica with. To be called while it is known what keeps it from being opened. */

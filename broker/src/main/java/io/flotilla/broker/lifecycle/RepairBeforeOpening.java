@@ -106,7 +106,7 @@ final class RepairBeforeOpening {
             return;
         }
         peers.damageFound();
-        LOG.error("{} is opened once what is damaged is repaired from other replicas: {}", logId.directoryName(), what);
+        LOG.error("{} is corrupt, and opens once it is repaired from other replicas: {}", logId.directoryName(), what);
         fill(damaged.spot(), peers.others(), 0);
     }
 
@@ -127,7 +127,7 @@ final class RepairBeforeOpening {
         }
         if (!isWaiting) {
             isWaiting = true;
-            LOG.error("{} is opened as soon as it can be. {}", logId.directoryName(), shortage.getMessage());
+            LOG.error("{} cannot be opened yet; retrying. {}", logId.directoryName(), shortage.getMessage());
             owner.damaged(shortage.getMessage(), null);
         }
         loop.schedule(() -> blocking.execute(then), RETRY_MS);
@@ -187,7 +187,7 @@ final class RepairBeforeOpening {
 
     private void beginAnew(DamagedSpot spot) {
         try {
-            directory.setAside(logId, "it cannot be repaired in place, so it is copied anew");
+            directory.setAside(logId, "it cannot be repaired in place, so it is re-replicated");
             attempt();
         } catch (ShortageException e) {
             await(e, () -> again(spot));
@@ -226,14 +226,14 @@ final class RepairBeforeOpening {
             fill(continued.next(), brokers, next);
         } else if (result instanceof RepairResult.Repaired) {
             LOG.warn(
-                    "{}: repaired from byte {} on with what broker {} has",
+                    "{}: repaired from byte {} on with the copy of broker {}",
                     logId.directoryName(),
                     spot.position(),
                     brokers.get(next));
             peers.damageRepaired();
             attempt();
         } else {
-            LOG.warn("{}: not repaired from broker {}: {}", logId.directoryName(), brokers.get(next), result);
+            LOG.warn("{}: repair from broker {} failed: {}", logId.directoryName(), brokers.get(next), result);
             isMisfit = true;
             fill(spot, brokers, next + 1);
         }

@@ -170,7 +170,7 @@ public final class ReplicaOpener {
             Losses losses = terms.losses(directory.isShared(logId));
             boolean isMetadata = logId.equals(LogDirectories.METADATA);
             if (isMetadata && losses == Losses.ACCEPTED && directory.contains(logId)) {
-                directory.setAside(logId, "the cluster metadata begins anew");
+                directory.setAside(logId, "the cluster metadata is re-created");
             }
             ByteBuf members = Unpooled.buffer();
             ConfigurationCodec.write(members, directory.hasLost(logId) ? Configuration.NONE : terms.members());
@@ -178,7 +178,7 @@ public final class ReplicaOpener {
             if (result instanceof OpenResult.Damaged damaged && damaged.canBeSetAside() && losses != Losses.REFUSED) {
                 // Nothing of it can be kept; what others know of it is fetched from them, and this replica remembers
                 // nothing.
-                directory.setAside(logId, "nothing of it can be kept, so it is made anew");
+                directory.setAside(logId, "none of it is usable, so it is re-created");
                 result = openLog(logId, directory, ByteBufUtil.getBytes(members), losses, config);
             }
             return isMetadata && result instanceof OpenResult.Damaged damaged ? ofMetadata(damaged, losses) : result;
@@ -258,9 +258,9 @@ public final class ReplicaOpener {
     /** See {@link FoundLogs}. */
     private static void reportOldLog(LogId logId, LogDirectory directory) {
         LOG.error(
-                "{}: the only replica does not lead, for its log in {} is old: the partition has gone on on another disk, or in another log"
-                        + " directory, that this broker had meanwhile. Bring that back and restart this broker. Only if it is lost for good:"
-                        + " bin/flotilla partition recover --unsafe --yes {}",
+                "{}: the only replica does not lead, because its log in {} is outdated: the partition has since been"
+ + " written on another disk or log directory of this broker. Restore that one and restart this"
+ + " broker. Only if it is lost for good: bin/flotilla partition recover --unsafe --yes {}",
                 logId.directoryName(),
                 directory.path(),
                 logId.directoryName());
@@ -270,7 +270,7 @@ public final class ReplicaOpener {
     private boolean isForgetful(PartitionLog log, boolean alone) {
         if (log.isForgetful() && alone && !log.isShared() && isOnlyVoter(log)) {
             LOG.warn(
-                    "{}: this is the only replica: what it has lost is lost",
+                    "{}: this is the only replica, so the records that it lost cannot be restored",
                     log.id().directoryName());
             return false;
         }

@@ -91,7 +91,7 @@ final class ReplicaSlots {
         CompletableFuture<Void> over = close(id, slot, closing, scheduler.blocking())
                 .thenCompose(nothing -> inBackground(putAway))
                 .exceptionally(failure -> {
-                    LOG.error("{} stays where it is: {}", name, failure.toString());
+                    LOG.error("Failed to remove {}; its files stay: {}", name, failure.toString());
                     return null;
                 });
         removals.put(name, over);
@@ -125,7 +125,7 @@ final class ReplicaSlots {
                 .thenCompose(Function.identity())
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
-                        LOG.error("{} could not be closed in good order", replica.name(), failure);
+                        LOG.error("Failed to close {} cleanly", replica.name(), failure);
                     }
                 });
     }

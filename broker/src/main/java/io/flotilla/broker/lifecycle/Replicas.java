@@ -174,7 +174,7 @@ public final class Replicas {
                 setAside(id, entry.getValue());
             } else if (!topic.assignments().get(id.partition()).isHostedBy(nodeId)) {
                 slots.remove(id);
-                remove(id, entry.getValue(), "its partition lives on other brokers");
+                remove(id, entry.getValue(), "its partition is assigned to other brokers");
             } else if (isToBeMadeAnew(entry.getValue(), topic.assignments().get(id.partition()))) {
                 slots.remove(id);
                 leave(id, entry.getValue());
@@ -303,7 +303,7 @@ public final class Replicas {
             obstacles.put(id, String.valueOf(cause.getMessage()), null);
         }
         LOG.error(
-                "{} cannot be opened and is left as it is; `flotilla partition explain` tells what can be done. {}",
+                "{} cannot be opened and is left as it is; `flotilla partition explain` says what to do. {}",
                 logId.directoryName(),
                 cause.getMessage());
     }
@@ -323,10 +323,10 @@ public final class Replicas {
         Slot slot = slots.get(id);
         Wanted now = wanted.of(id);
         if (slot == null || now == null && !isMetadata || remains(id) == null) {
-            throw new IllegalStateException("there is no damaged replica here");
+            throw new IllegalStateException("there is no corrupt replica here");
         }
         LOG.warn(
-                "UNSAFE RECOVERY of {}: it is opened without what is damaged. {}",
+                "UNSAFE RECOVERY of {}: opening it without its corrupt part. {}",
                 slot.logId().directoryName(),
                 damaged().get(id));
         Joining joining =
@@ -377,7 +377,7 @@ public final class Replicas {
     /** Stops using a replica whose directory has failed; its files stay as they are. */
     private void leave(PartitionId id, Slot slot) {
         LOG.warn(
-                "{}: log directory {} has failed; the replica is made anew in another one from its peers",
+                "{}: log directory {} has failed; re-replicating the partition into another one",
                 slot.logId().directoryName(),
                 slot.directory().path());
         open.remove(id);
@@ -405,7 +405,7 @@ public final class Replicas {
                 .thenCompose(nothing -> work.get())
                 .whenCompleteAsync(
                         (nothing, failure) -> {
-                            over.completeExceptionally(new IllegalStateException("closed for a while"));
+                            over.completeExceptionally(new IllegalStateException("temporarily closed"));
                             if (slots.get(id) == pause) {
                                 slots.remove(id);
                                 open(wanted.of(id), id);

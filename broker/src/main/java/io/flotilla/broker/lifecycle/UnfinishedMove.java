@@ -68,8 +68,8 @@ final class UnfinishedMove {
             throw new ReplicaOpener.DamagedException("not wanted any more");
         }
         owner.damaged(
-                "it was moved here from a log directory that is away, and it cannot be noted yet that what is left there does not"
-                        + " count any more: " + failure.getMessage(),
+                "it was moved here from a log directory that is missing, and the"
+ + " broker cannot record yet that the copy there is obsolete: " + failure.getMessage(),
                 null);
         return true;
     }

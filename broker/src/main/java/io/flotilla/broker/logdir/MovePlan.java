@@ -68,7 +68,7 @@ final class MovePlan {
             throw new UncheckedIOException(e);
         } catch (IOException e) {
             LOG.error(
-                    "Which replicas were still to move to other log directories is unknown: ask for it again. {}",
+                    "Failed to read the pending moves between log directories; request them again. {}",
                     e.toString());
             return null;
         }
@@ -135,12 +135,11 @@ final class MovePlan {
             home.notes().notePlannedMoves(moves);
         } catch (ShortageException e) {
             LOG.warn(
-                    "Which replicas are to move to other log directories cannot be noted: a stop would undo what was asked"
-                            + " last. {}",
+                    "Failed to record the pending moves between log directories; a restart would forget the latest request. {}",
                     e.getMessage());
             throw new UncheckedIOException(e);
         } catch (IOException e) {
-            home.fail("which replicas are to move cannot be noted", e);
+            home.fail("failed to record the pending moves between log directories", e);
             throw new UncheckedIOException(e);
         }
     }

@@ -116,7 +116,7 @@ final class ReplicaMove {
 
     private String obstacle() {
         if (cancelled) {
-            return "it was called off";
+            return "the move was cancelled";
         } else if (!isOpen()) {
             return "the replica has stopped";
         } else if (to.failure() != null || to.isShortOfSpace()) {

@@ -83,7 +83,7 @@ public final class ReplicaMoves {
                 .filter(id -> working(id) == null)
                 .count();
         LOG.info(
-                "{} replicas are still to move to other log directories, {} of them to such that are not here now",
+                "{} moves between log directories are pending, {} of them to directories that are missing",
                 plan.size(),
                 away);
         look();

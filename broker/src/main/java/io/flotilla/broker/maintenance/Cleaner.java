@@ -188,7 +188,7 @@ public final class Cleaner {
         busy.remove(replica.id());
         if (failure != null) {
             LOG.error(
-                    "{}: compaction failed and is tried again in {} minutes; until then the partition grows",
+                    "{}: compaction failed; retrying in {} minutes; until then the partition grows",
                     replica.name(),
                     LEFT_ALONE_MS / 60_000,
                     failure);

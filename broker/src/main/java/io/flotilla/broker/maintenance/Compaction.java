@@ -170,7 +170,7 @@ public final class Compaction {
                     compactor.bytesWritten());
             if (compactor.unreadableBatches() > 0) {
                 LOG.warn(
-                        "{}: {} batches stay as they are, as their records cannot be read: a producer sent them so",
+                        "{}: not compacting {} batches, because their producer sent records that cannot be decoded",
                         replica.name(),
                         compactor.unreadableBatches());
             }
@@ -229,7 +229,7 @@ public final class Compaction {
     private void failed(Throwable cause) {
         boolean gone = !replica.isServing();
         if (cause instanceof ShortageException || gone) {
-            LOG.info("{}: compaction is put off: {}", replica.name(), cause.toString());
+            LOG.info("{}: compaction is postponed: {}", replica.name(), cause.toString());
             close(Outcome.GIVEN_UP);
             return;
         }
@@ -247,7 +247,7 @@ public final class Compaction {
                 compactor.close();
             }
         } catch (IOException e) {
-            LOG.warn("{}: what compaction wrote last is left until the next start: {}", replica.name(), e.toString());
+            LOG.warn("{}: failed to delete compaction's temporary file; the next start retries: {}", replica.name(), e.toString());
         }
         if (outcome != null) {
             ended.complete(outcome);

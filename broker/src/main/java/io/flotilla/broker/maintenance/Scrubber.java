@@ -186,14 +186,14 @@ public final class Scrubber {
             return;
         }
         if (there.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()) {
-            LOG.warn("{}: broker {} has found damage: {}", replica.name(), member, there.errorMessage());
+            LOG.warn("{}: broker {} found corruption: {}", replica.name(), member, there.errorMessage());
         } else if (there.errorCode() == ErrorCode.NONE.code()
                 // Where compaction has been, on either, the same records may stand in other bytes.
                 && here.firstIndex() > Math.max(here.alteredIndex(), there.alteredIndex())
                 && (there.checksum() != here.checksum() || there.bytes() != here.bytes())) {
             differences.increment();
             LOG.error(
-                    "{}: offsets {} to {} are not the same here and on broker {}, though all checksums of batches are right:"
+                    "{}: offsets {} to {} differ between this broker and broker {}, although all batch checksums are valid:"
                             + " please report this. To see which replicas agree: flotilla partition verify {}",
                     replica.name(),
                     here.firstOffset(),

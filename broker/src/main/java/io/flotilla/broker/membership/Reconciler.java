@@ -145,7 +145,7 @@ public final class Reconciler {
             hasSlot = assignments.slots().take();
             patience = LOOKS_TO_OPEN;
             if (!hasSlot) {
-                publish(current, Step.CATCHING_UP, "its turn: other partitions led by this broker are on the move");
+                publish(current, Step.CATCHING_UP, "its turn: other partitions led by this broker are being reassigned");
                 return;
             }
         }
@@ -220,7 +220,7 @@ public final class Reconciler {
             if (!peer.up()) {
                 words.add("broker " + peer.node() + ", which cannot be reached");
             } else if (peer.forgetful()) {
-                words.add("broker " + peer.node() + ", which has lost its data, to be taken in again");
+                words.add("broker " + peer.node() + ", which has lost its data, to be readmitted");
             } else {
                 words.add("broker " + peer.node() + ", which lacks " + peer.lag() + " entries");
             }

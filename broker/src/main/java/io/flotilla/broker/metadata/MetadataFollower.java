@@ -88,7 +88,7 @@ public final class MetadataFollower implements ReplicaListener, MetadataCache {
     private void arrived(ByteBuf chunk, Throwable failure) {
         reading = false;
         if (failure != null) {
-            LOG.warn("Metadata cannot be read at offset {}, and is tried again: {}", replay.next(), failure.toString());
+            LOG.warn("Failed to read the cluster metadata at offset {}; retrying: {}", replay.next(), failure.toString());
             loop.schedule(this::readOn, RETRY_MS);
             return;
         }
@@ -97,7 +97,7 @@ public final class MetadataFollower implements ReplicaListener, MetadataCache {
         } catch (RuntimeException e) {
             broken = true;
             LOG.error(
-                    "Metadata log cannot be understood at offset {}; this broker no longer follows it",
+                    "Failed to apply the metadata log at offset {}; this broker no longer follows it",
                     replay.next(),
                     e);
             return;

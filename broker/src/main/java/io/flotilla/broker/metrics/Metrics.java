@@ -94,11 +94,11 @@ public final class Metrics {
 
     /** Places in stored records found damaged. */
     public final Counter damageFound = counter(
-            "flotilla_log_damage_found", "Places in stored records found damaged, by reads, scrubs or at start");
+            "flotilla_log_damage_found", "Corrupt ranges found by reads, scrubs or startup");
 
     /** Places in stored records repaired from other replicas. */
     public final Counter damageRepaired =
-            counter("flotilla_log_damage_repaired", "Places in stored records repaired from other replicas");
+            counter("flotilla_log_damage_repaired", "Corrupt ranges repaired from other replicas");
 
     /** Bytes read to check and compare replicas. */
     public final Counter scrubbedBytes = counter(
@@ -107,7 +107,7 @@ public final class Metrics {
     /** Ranges that differ between replicas though each is sound. */
     public final Counter replicaDifferences = counter(
             "flotilla_log_replica_differences",
-            "Ranges of records that differ between replicas that are sound in themselves");
+            "Ranges of records that differ between replicas although their checksums are valid");
 
     /** Bytes of batches that compaction has read. */
     public final Counter cleanerReadBytes =

@@ -155,7 +155,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         try {
             if (!blocking.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)
                     || !syncing.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("Blocking work did not end within {} s and is left behind", SHUTDOWN_SECONDS);
+                LOG.warn("Blocking work did not end within {} s; shutting down without it", SHUTDOWN_SECONDS);
             }
             // A frame that another thread sends is a task of the loop, and its flush is another one.
             awaitTurn();
@@ -174,7 +174,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         CountDownLatch turns = new CountDownLatch(loops.size());
         loops.forEach(loop -> loop.execute(turns::countDown));
         if (!turns.await(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
-            LOG.warn("An event loop is stuck and is left behind");
+            LOG.warn("An event loop is stuck; shutting down without it");
         }
     }
 }

@@ -71,7 +71,7 @@ final class PeerCaller implements ConnectionHandler {
             return;
         }
         if (guest == null && !hello) {
-            refuse(frame, "a request before its greeting was accepted");
+            refuse(frame, "a request before its handshake was accepted");
             return;
         }
         if (guest != null) {

@@ -274,7 +274,7 @@ final class PeerLink implements ConnectionHandler {
 
     private void greetingEnded(PeerHelloResponse answer, Throwable failure) {
         if (failure != null) {
-            complain("Closing the link to " + name + ": no answer to a greeting");
+            complain("Closing the link to " + name + ": no answer to the handshake");
             connection.close();
         } else if (answer.errorCode() != ErrorCode.NONE.code()) {
             pauseMs = MAX_PAUSE_MS;

@@ -150,8 +150,8 @@ final class Appender {
             }
             done.accept(ProduceResult.failed(
                     ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                    "producer " + view.producerId() + " is not known here: what it sent before sequence "
-                            + view.baseSequence() + " is to come first"));
+                    "producer " + view.producerId() + " is unknown here: its batches before sequence "
+                            + view.baseSequence() + " must arrive first"));
             return false;
         }
         if (check instanceof ProducerState.Check.Duplicate duplicate) {

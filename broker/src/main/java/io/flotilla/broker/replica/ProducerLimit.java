@@ -51,7 +51,7 @@ final class ProducerLimit {
         if (before > most) {
             logThrottle.log(
                     LOG.atWarn(),
-                    "{} idempotent producers are too many for this heap: those silent for {} s are forgotten",
+                    "{} idempotent producers are too many for this heap: expiring those that have been idle for {} s",
                     before,
                     silentMs / 1000);
         }

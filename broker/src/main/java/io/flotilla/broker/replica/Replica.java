@@ -380,7 +380,7 @@ public final class Replica extends ReplicaView {
                 && config.compact()
                 && log.isOutdated()
                 && group.core().isForgetful()) {
-            beginAnew("it may have records that are deleted everywhere else, so it is copied anew");
+            beginAnew("it may hold records that all other replicas have deleted, so it is re-replicated");
         }
     }
 

@@ -52,7 +52,7 @@ final class ReplicaRepair {
         if (!replica.isServing() || damaged.putIfAbsent(damage.file(), damage) != null) {
             return;
         }
-        LOG.error("{}: damaged: {}. It is not served, and repaired from other replicas", replica.name(), damage);
+        LOG.error("{}: found corruption: {}. The broker does not serve that range, and repairs it from other replicas", replica.name(), damage);
         peers.damageFound();
         if (damaged.size() == 1) {
             look();
@@ -75,7 +75,7 @@ final class ReplicaRepair {
                 fill(damage, spot, members(), 0);
             } else {
                 damaged.remove(damage.file());
-                LOG.info("{}: {} is whole", replica.name(), damage.file());
+                LOG.info("{}: {} is intact", replica.name(), damage.file());
                 look();
             }
         });
@@ -92,7 +92,7 @@ final class ReplicaRepair {
     private void fill(Damage damage, DamagedSpot spot, List<Integer> members, int next) {
         if (next == members.size()) {
             replica.loss = members.isEmpty() ? "%s, from offset %d on".formatted(damage, spot.offset()) : null;
-            later(damage, "none of the replicas on brokers " + members + " has what belongs at index " + spot.index());
+            later(damage, "none of the replicas on brokers " + members + " has an intact copy of index " + spot.index());
             considerRebuild(spot, members);
             return;
         }
@@ -115,7 +115,7 @@ final class ReplicaRepair {
                 fill(damage, continued.next(), members, next);
             } else if (result instanceof RepairResult.Repaired) {
                 LOG.warn(
-                        "{}: repaired {} from byte {} on with what broker {} has",
+                        "{}: repaired {} from byte {} on with the copy of broker {}",
                         replica.name(),
                         damage.file(),
                         spot.position(),
@@ -124,7 +124,7 @@ final class ReplicaRepair {
                 look();
             } else {
                 logThrottle.log(
-                        LOG.atWarn(), "{}: not repaired from broker {}: {}", replica.name(), members.get(next), result);
+                        LOG.atWarn(), "{}: repair from broker {} failed: {}", replica.name(), members.get(next), result);
                 fill(damage, spot, members, next + 1);
             }
         });
@@ -159,14 +159,14 @@ final class ReplicaRepair {
                                             || positions.values().stream()
                                                     .anyMatch(other -> other.alteredIndex() >= spot.index()));
                             if (compacted && replica.isServing() && !replica.isLeading()) {
-                                replica.beginAnew("it cannot be repaired in place, so it is copied anew");
+                                replica.beginAnew("it cannot be repaired in place, so it is re-replicated");
                             }
                         },
                         replica.loop());
     }
 
     private void later(Damage damage, String why) {
-        logThrottle.log(LOG.atWarn(), "{}: {} stays damaged for now: {}", replica.name(), damage.file(), why);
+        logThrottle.log(LOG.atWarn(), "{}: {} stays corrupt for now: {}", replica.name(), damage.file(), why);
         replica.loop().schedule(this::look, RETRY_MS);
     }
 }

@@ -197,7 +197,7 @@ public final class ReplicaStorage implements GroupStorage {
         cursor.wrap(bytes);
         for (BatchCursor.Step step = cursor.next(); step != BatchCursor.Step.END; step = cursor.next()) {
             if (step != BatchCursor.Step.BATCH || !cursor.batch().isCrcValid()) {
-                throw new IllegalArgumentException("entries after index " + (index - 1) + " arrived damaged");
+                throw new IllegalArgumentException("entries after index " + (index - 1) + " arrived corrupt");
             }
             try {
                 entries.add(parse(index, cursor.batch()));

@@ -285,7 +285,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         try {
             taker.run();
         } catch (MalformedMessageException | IndexOutOfBoundsException e) {
-            logThrottle.log(LOG.atWarn(), "Broker {} sent a frame that makes no sense: {}", node, e.toString());
+            logThrottle.log(LOG.atWarn(), "Broker {} sent a malformed frame: {}", node, e.toString());
             framesLost(node);
         } finally {
             frame.release();

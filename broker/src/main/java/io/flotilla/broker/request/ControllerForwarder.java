@@ -119,7 +119,7 @@ public final class ControllerForwarder {
             if (!(failure instanceof PeerException e)) {
                 result.completeExceptionally(failure);
             } else if (e.maybeDone()) {
-                fail(ErrorCode.REQUEST_TIMED_OUT, e.getMessage() + "; it may or may not have been done");
+                fail(ErrorCode.REQUEST_TIMED_OUT, e.getMessage() + "; the request may or may not have taken effect");
             } else {
                 retry(e.getMessage());
             }

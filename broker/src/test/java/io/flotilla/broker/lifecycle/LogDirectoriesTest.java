@@ -176,7 +176,7 @@ class LogDirectoriesTest {
         assertThatThrownBy(() -> open(A, B))
                 .isInstanceOf(LogDirectoryException.class)
                 .hasMessageContaining("/a and /b")
-                .hasMessageContaining("nothing tells which that is");
+                .hasMessageContaining("cannot tell which that is");
     }
 
     @Test
@@ -211,7 +211,7 @@ class LogDirectoriesTest {
         try (LoggedLines log = new LoggedLines(LogDirectory.class.getPackage())) {
             open(A);
             assertThat(log.lines())
-                    .anyMatch(line -> line.contains("There are no replicas in /a"))
+                    .anyMatch(line -> line.contains("/a holds no replicas"))
                     .noneMatch(line -> line.contains("do not vote"));
         }
     }

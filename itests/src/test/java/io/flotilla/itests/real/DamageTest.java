@@ -77,7 +77,7 @@ final class DamageTest {
         cluster.awaitReady();
 
         Await.until("the damage is repaired", () -> startsWith(file, before));
-        assertThat(cluster.logLines(DAMAGED_BROKER, "found-at-start-0 is opened once what is damaged is repaired"))
+        assertThat(cluster.logLines(DAMAGED_BROKER, "found-at-start-0 is corrupt, and opens once it is repaired"))
                 .hasSize(1)
                 .allSatisfy(line -> assertThat(line).contains(file.toString(), "at byte", "CRC"));
         assertKeptAside(file);
@@ -107,10 +107,10 @@ final class DamageTest {
 
         Await.until(
                 "the log is copied anew",
-                () -> cluster.logLines(DAMAGED_BROKER, "so it is copied anew; kept as copied-anew-0.")
+                () -> cluster.logLines(DAMAGED_BROKER, "so it is re-replicated; kept as copied-anew-0.")
                                 .size()
                         == 1);
-        assertThat(cluster.logLines(DAMAGED_BROKER, "copied-anew-0 is opened once what is damaged is repaired"))
+        assertThat(cluster.logLines(DAMAGED_BROKER, "copied-anew-0 is corrupt, and opens once it is repaired"))
                 .hasSize(1);
         lead(damaged);
         assertThat(newestOf(damaged)).isEqualTo(newest);
@@ -179,7 +179,7 @@ final class DamageTest {
 
         assertThat(Clients.values(clients.consume(damaged.topic(), BATCHES)))
                 .containsExactly(Clients.numbered("value", BATCHES));
-        assertThat(cluster.logLines(DAMAGED_BROKER, "damaged: " + file))
+        assertThat(cluster.logLines(DAMAGED_BROKER, "found corruption: " + file))
                 .isNotEmpty()
                 .allSatisfy(line -> assertThat(line).contains("found-by-read-0", "at byte", "CRC"));
         Await.until("the damage is repaired", () -> startsWith(file, before));

@@ -34,7 +34,7 @@ class FounderTest {
             Await.untilAsserted(() -> assertThat(cluster.logLines(1, "There is a cluster " + clusterId))
                     .isNotEmpty());
             cluster.stop(1);
-            assertThat(cluster.logLines(1, "left behind")).isEmpty();
+            assertThat(cluster.logLines(1, "shutting down without it")).isEmpty();
 
             Path properties = directory.resolve("broker-1/server.properties");
             String founder = "1@127.0.0.1:" + cluster.port(1);

@@ -197,7 +197,7 @@ final class LogDirsTest {
         List<Integer> lost = in("spread", 2, "b");
         assertThat(lost).isNotEmpty();
         Files.move(path(2, "b"), path(2, "b-away"));
-        Await.until("the directory is given up", () -> !cluster.logLines(2, "takes no more writes")
+        Await.until("the directory is given up", () -> !cluster.logLines(2, "has failed, and its replicas stop")
                 .isEmpty());
         Await.untilAsserted(() -> assertThat(in("spread", 2, "a")).hasSize(PARTITIONS));
         assertThat(describe(2, "b").error()).isInstanceOf(KafkaStorageException.class);
@@ -209,7 +209,7 @@ final class LogDirsTest {
         cluster.startBroker(2);
         cluster.awaitReady();
         assertThat(in("spread", 2, "a")).hasSize(PARTITIONS);
-        assertThat(cluster.logLines(2, "is back after this broker has been without it"))
+        assertThat(cluster.logLines(2, "is back after this broker ran without it"))
                 .isNotEmpty();
         try (var names = Files.list(path(2, "b"))) {
             assertThat(names.map(name -> name.getFileName().toString()))

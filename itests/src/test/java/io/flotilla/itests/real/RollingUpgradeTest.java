@@ -40,6 +40,8 @@ final class RollingUpgradeTest {
     private static final List<String> UNREADABLE = List.of(
             "cannot be understood",
             "cannot be loaded",
+            "Failed to apply the metadata log",
+            "failed to load the coordinator",
             "makes no sense",
             "malformed",
             "which this broker does not answer",
@@ -121,7 +123,7 @@ final class RollingUpgradeTest {
         cluster.startBroker(3, previous, Map.of());
         assertThat(cluster.awaitExit(3)).isEqualTo(1);
         assertThat(cluster.log(3))
-                .contains("It is refused by the cluster: Broker 3 is too old")
+                .contains("The cluster refused its registration: Broker 3 is too old")
                 .contains("flotilla.version=" + HIGHEST);
         assertNoBrokerMetAnythingUnreadable();
 

@@ -159,7 +159,7 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         if (resource.brokerId() != config.nodeId()) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
-                    "This is broker %d; the configuration of broker '%s' is to be asked of that one"
+                    "This is broker %d; ask broker '%s' for its own configuration"
                             .formatted(config.nodeId(), resource.name()));
         }
     }

@@ -106,7 +106,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
             if (clock.nanoTime() - deadlineNanos >= 0) {
                 throw new ApiException(
                         ErrorCode.NOT_CONTROLLER,
-                        "the cluster metadata cannot be told that the partition goes on here; if that has lost its"
+                        "cannot record the recovery in the cluster metadata; if that has lost its"
                                 + " majority, recover __cluster_metadata-0 first");
             }
             return true;
@@ -149,7 +149,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         if (replica.term() != request.term() || lastIndex != request.lastIndex()) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
-                    "the replica has changed since it was looked at: it is in term %d, and its log ends at index %d"
+                    "the replica has changed since the command inspected it: it is in term %d, and its log ends at index %d"
                             .formatted(replica.term(), lastIndex));
         }
         return force(context, replica);
@@ -215,17 +215,18 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         }
         return living.isEmpty()
                 ? null
-                : "other brokers of this cluster live and may have its metadata: %s. Name one in controller.quorum.voters of this broker, beside"
+                : "other brokers of this cluster are running and may have its metadata: %s."
+ + " Name one in controller.quorum.voters of this broker, beside"
                                 .formatted(living)
-                        + " itself, and restart it: it is mended from there. If it does not get ready, try this again with -b and the other's"
-                        + " address. Only if none has any metadata, stop them first";
+                        + " itself, and restart it: it then replicates the metadata from there. If it does not become ready, try"
+ + " this again with -b and the other's address. Only if none has any metadata, stop them first";
     }
 
     /** Begins with nothing. */
     private String foundAnew(RequestContext context, Replica replica) {
         LOG.warn(
-                "UNSAFE RECOVERY of {}, asked for by {}: this replica is empty, and the partition begins anew with it. Every record"
-                        + " that it ever had is given up.",
+                "UNSAFE RECOVERY of {}, asked for by {}: this replica is empty, and the"
+ + " partition restarts empty with it. All its records are lost.",
                 replica.name(),
                 context.clientAddress());
         return replica.group().foundAnew(lateTerm());
@@ -233,9 +234,8 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
 
     private String forceSoleVoter(RequestContext context, Replica replica) {
         LOG.warn(
-                "UNSAFE RECOVERY of {}, asked for by {}: this replica becomes the only voter of its group with what it"
-                        + " holds, up to offset {}. Known to be committed: up to offset {}. Whatever other replicas"
-                        + " acknowledged beyond is given up.",
+                "UNSAFE RECOVERY of {}, asked for by {}: this replica becomes the only voter of its group with what it holds, up to"
+ + " offset {}. Known to be committed: up to offset {}. Later records that other replicas acknowledged are lost.",
                 replica.name(),
                 context.clientAddress(),
                 replica.logEndOffset(),
@@ -266,7 +266,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                     .build());
         } else if (looks == 0 || !replica.isServing()) {
             done.complete(
-                    failed(ErrorCode.REQUEST_TIMED_OUT, "the replica does not come to lead: see its broker's log"));
+                    failed(ErrorCode.REQUEST_TIMED_OUT, "the replica did not become the leader: see its broker's log"));
         } else {
             replica.loop().schedule(() -> Steps.take(done, () -> watch(replica, term, looks - 1, done)), LOOK_MS);
         }
