@@ -70,7 +70,8 @@ public final class Broker {
         this.listener = new ListenerComponent(parts, authentication.authenticators());
         this.components = new Components(components(controller, authentication, http), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
-        this.registration = new Registration(config, parts, why -> giveUp("The cluster refused its registration: " + why));
+        this.registration =
+                new Registration(config, parts, why -> giveUp("The cluster refused its registration: " + why));
         this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
         parts.install(components);
@@ -187,18 +188,16 @@ public final class Broker {
         LogDirectories directories = parts.directories();
         Replica metadata = parts.metadataReplica();
         if (directories.working().findAny().isEmpty()) {
-            giveUp(
-                    "All log directories have failed. Repair or replace the disks, and restart"
- + " this broker; it re-replicates its data from the other brokers");
+            giveUp("All log directories have failed. Repair or replace the disks, and restart"
+                    + " this broker; it re-replicates its data from the other brokers");
         } else if (metadata != null && metadata.directory().failure() != null) {
             giveUp("Log directory " + metadata.directory().path()
                     + " has failed, and it holds the cluster metadata. Repair"
                     + " or replace the disk, and restart this broker; or take the directory out of log.dirs");
         } else if (!readiness.isCurrent() && metadata != null && metadata.isFailed()) {
-            giveUp(
-                    "Its replica of the cluster metadata has stopped; the message above says why. If an"
- + " unsafe recovery discarded entries that this broker had, move __cluster_metadata-0 out"
- + " of its log directory and start it again. The data of this broker is unharmed");
+            giveUp("Its replica of the cluster metadata has stopped; the message above says why. If an"
+                    + " unsafe recovery discarded entries that this broker had, move __cluster_metadata-0 out"
+                    + " of its log directory and start it again. The data of this broker is unharmed");
         } else if (!readiness.isCurrent() && parts.metadata().isBroken()) {
             giveUp(
                     "It cannot read the cluster metadata; the message above says why. If other brokers run a newer version,"

@@ -32,7 +32,8 @@ final class BrokerGauges {
                         + replicas.all().stream().filter(Replica::isFailed).count());
         count(
                 metrics.gauge(
-                        "flotilla_members_changing", "Partitions led here that have not reached their target assignment"),
+                        "flotilla_members_changing",
+                        "Partitions led here that have not reached their target assignment"),
                 replicas,
                 replica -> replica.membership().isPending());
         metrics.gauge("flotilla_members_lag", "Entries that new replicas of partitions led here still have to copy")

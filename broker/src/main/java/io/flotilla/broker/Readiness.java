@@ -59,7 +59,7 @@ final class Readiness {
         }
         return registered
                 ? "waiting for the cluster metadata; if this lasts, this broker and the metadata leader cannot"
- + " reach each other: check controller.quorum.voters of both, and advertised.listeners here"
+                        + " reach each other: check controller.quorum.voters of both, and advertised.listeners here"
                 : "not registered with the cluster yet";
     }
 

@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
         name = "recover",
         description = {
             "Force one surviving replica to lead when a majority of a partition's replicas is lost for good. A corrupt replica"
- + " keeps the records before the corruption. If no replica has any data, the partition restarts empty.",
+                    + " keeps the records before the corruption. If no replica has any data, the partition restarts empty.",
             "Without --unsafe --yes it only shows the plan and what is at risk. Records that only the lost replicas had are"
- + " gone afterwards, acknowledged or not; and the lost replicas must never come back with their old data."
+                    + " gone afterwards, acknowledged or not; and the lost replicas must never come back with their old data."
         })
 final class RecoverCommand implements Runnable {
     /** How long brokers may take to open their replicas once the metadata is led again. */
@@ -121,8 +121,9 @@ final class RecoverCommand implements Runnable {
             throw new CommandException("no replica is left of " + String.join(", ", failed));
         }
         if (!unsaid.isEmpty()) {
-            throw new CommandException("skipped, because more of their records may still be saved: " + String.join(", ", unsaid)
-                    + ". Run without --yes to see what would be lost, then name these partitions");
+            throw new CommandException(
+                    "skipped, because more of their records may still be saved: " + String.join(", ", unsaid)
+                            + ". Run without --yes to see what would be lost, then name these partitions");
         }
     }
 

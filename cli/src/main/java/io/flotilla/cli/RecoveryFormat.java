@@ -72,14 +72,13 @@ final class RecoveryFormat {
         if (end > committed) {
             out.printf(
                     "  At risk: offsets %d to %d are held by broker %d but not known to be committed."
- + " Recovery commits them, even if other records were acknowledged at these offsets.%n",
+                            + " Recovery commits them, even if other records were acknowledged at these offsets.%n",
                     committed, end - 1, recovery.survivor());
         }
         out.printf("  Lost: every record from offset %d on that %s acknowledged.%n", end, brokers(recovery.lost()));
         if (recovery.isMetadata()) {
-            out.println(
-                    "  These are changes of topics and of their settings. Check retention right"
- + " after the recovery: older settings return, and may delete data.");
+            out.println("  These are changes of topics and of their settings. Check retention right"
+                    + " after the recovery: older settings return, and may delete data.");
         }
         out.println();
     }
@@ -105,9 +104,8 @@ final class RecoveryFormat {
         out.printf("  Corrupt on broker %d: %s%n", recovery.survivor(), chosen.problem());
         if (recovery.beginsAnew()) {
             out.printf("  Re-created: on broker %d, empty, from offset 0.%n", recovery.survivor());
-            out.println(
-                    "  Lost: every record it ever had. The remains of its log are kept in a directory that"
-                            + " ends in -stray.");
+            out.println("  Lost: every record it ever had. The remains of its log are kept in a directory that"
+                    + " ends in -stray.");
         } else {
             printBeforeDamage(recovery, chosen, out);
         }
@@ -126,7 +124,7 @@ final class RecoveryFormat {
                         ? "offsets %d to %d".formatted(chosen.logStartOffset(), soundEnd - 1)
                         : "no record");
         out.printf(
-                "  Lost: %s. Their remains are kept beside the log, in files that end in .quarantine.%n",
+                "  Lost: %s. The remains are kept beside the log, in files that end in .quarantine.%n",
                 chosen.logEndOffset() > soundEnd
                         ? "offsets %d to %d".formatted(soundEnd, chosen.logEndOffset() - 1)
                         : "every record from offset %d on".formatted(soundEnd));
@@ -140,7 +138,8 @@ final class RecoveryFormat {
                         ? "."
                         : ", also what %s may still have.".formatted(brokers(recovery.untold()))));
         if (recovery.topic().equals(TopicNames.CONSUMER_OFFSETS)) {
-            out.println("  Some groups lose their committed offsets: their consumers restart according to auto.offset.reset.");
+            out.println(
+                    "  Some groups lose their committed offsets: their consumers restart according to auto.offset.reset.");
         }
         out.println();
     }

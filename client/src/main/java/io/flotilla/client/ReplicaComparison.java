@@ -159,8 +159,7 @@ public final class ReplicaComparison implements AutoCloseable {
             if (here.firstIndex() > Math.max(here.alteredIndex(), answer.alteredIndex()) || answer == here) {
                 comparable.put(broker, answer);
             } else {
-                String message =
-                        "read but not compared, because each replica compacts this range on its own";
+                String message = "read but not compared, because each replica compacts this range on its own";
                 note(new Finding(broker, Kind.NOT_COMPARED, here.firstOffset(), -1, message), findings);
             }
         });

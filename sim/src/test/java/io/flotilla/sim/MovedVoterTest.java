@@ -23,6 +23,7 @@ class MovedVoterTest {
         assertThat(broker.isReady()).isFalse();
         assertThat(broker.broker().health().problems())
                 .contains("cannot reach these metadata voters: broker " + leader + " at 10.0.0.9:9092")
-                .anyMatch(problem -> problem.contains("cannot reach each other: check controller.quorum.voters of both"));
+                .anyMatch(
+                        problem -> problem.contains("cannot reach each other: check controller.quorum.voters of both"));
     }
 }

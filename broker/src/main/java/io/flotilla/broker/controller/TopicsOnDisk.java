@@ -47,7 +47,7 @@ final class TopicsOnDisk {
         last.values().forEach(log -> add(log, records));
         LOG.warn(
                 "Re-created the cluster metadata from the topics whose logs are here: {}. Their configuration is lost, so"
- + " they delete nothing until their cleanup.policy, retention.ms and retention.bytes are set again",
+                        + " they delete nothing until their cleanup.policy, retention.ms and retention.bytes are set again",
                 last.keySet());
         return records;
     }

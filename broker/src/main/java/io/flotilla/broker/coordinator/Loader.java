@@ -60,11 +60,7 @@ final class Loader {
         reading = false;
         if (failure != null) {
             if (!finished) {
-                LOG.warn(
-                        "{}: reading at offset {} failed; retrying: {}",
-                        name,
-                        replay.next(),
-                        failure.toString());
+                LOG.warn("{}: reading at offset {} failed; retrying: {}", name, replay.next(), failure.toString());
                 partition.loop().schedule(this::resume, RETRY_MS);
             }
             return;

@@ -184,7 +184,8 @@ final class Tenure<S extends StateMachine> {
         if (failure instanceof NotLeaderException lost) {
             end(lost);
         } else if (failure != null) {
-            LOG.error("{}: failed to load the coordinator's state; handing leadership to another broker", name, failure);
+            LOG.error(
+                    "{}: failed to load the coordinator's state; handing leadership to another broker", name, failure);
             end(new LoadingException(name + " could not be loaded here, so its leadership moves to another broker"));
             onUnreadable.accept(this);
         } else {

@@ -135,7 +135,10 @@ public final class FoundLogs {
                 continue;
             } else if (mayHaveKnownMore) {
                 // It may have moved here, and the others have deleted theirs, in records that the cluster has lost.
-                setAside(directory, found, "the cluster metadata assigns its partition to other brokers, but may have lost entries");
+                setAside(
+                        directory,
+                        found,
+                        "the cluster metadata assigns its partition to other brokers, but may have lost entries");
             } else {
                 deleteIfThereIsRoom(directory, found, "its partition is assigned to other brokers");
             }
@@ -202,7 +205,7 @@ public final class FoundLogs {
         if (count > 0) {
             LOG.warn(
                     "The {} replicas in {} may be outdated, because they may have run in other directories"
- + " meanwhile: they do not vote until their leaders readmit them, which is automatic",
+                            + " meanwhile: they do not vote until their leaders readmit them, which is automatic",
                     count,
                     directory.path());
         }

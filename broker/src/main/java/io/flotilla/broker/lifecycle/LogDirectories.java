@@ -203,7 +203,7 @@ public final class LogDirectories {
         if (!unusable.isEmpty()) {
             LOG.error(
                     "{}. This broker starts without it: it re-replicates the affected partitions from other brokers"
- + " into its other directories. Repair or mount it and restart, or take it out of log.dirs",
+                            + " into its other directories. Repair or mount it and restart, or take it out of log.dirs",
                     describeUnusable());
         }
     }

@@ -259,8 +259,8 @@ public final class ReplicaOpener {
     private static void reportOldLog(LogId logId, LogDirectory directory) {
         LOG.error(
                 "{}: the only replica does not lead, because its log in {} is outdated: the partition has since been"
- + " written on another disk or log directory of this broker. Restore that one and restart this"
- + " broker. Only if it is lost for good: bin/flotilla partition recover --unsafe --yes {}",
+                        + " written on another disk or log directory of this broker. Restore that one and restart this"
+                        + " broker. Only if it is lost for good: bin/flotilla partition recover --unsafe --yes {}",
                 logId.directoryName(),
                 directory.path(),
                 logId.directoryName());

@@ -69,7 +69,7 @@ final class UnfinishedMove {
         }
         owner.damaged(
                 "it was moved here from a log directory that is missing, and the"
- + " broker cannot record yet that the copy there is obsolete: " + failure.getMessage(),
+                        + " broker cannot record yet that the copy there is obsolete: " + failure.getMessage(),
                 null);
         return true;
     }

@@ -67,9 +67,7 @@ final class MovePlan {
         } catch (ShortageException e) {
             throw new UncheckedIOException(e);
         } catch (IOException e) {
-            LOG.error(
-                    "Failed to read the pending moves between log directories; request them again. {}",
-                    e.toString());
+            LOG.error("Failed to read the pending moves between log directories; request them again. {}", e.toString());
             return null;
         }
     }

@@ -247,7 +247,10 @@ public final class Compaction {
                 compactor.close();
             }
         } catch (IOException e) {
-            LOG.warn("{}: failed to delete compaction's temporary file; the next start retries: {}", replica.name(), e.toString());
+            LOG.warn(
+                    "{}: failed to delete compaction's temporary file; the next start retries: {}",
+                    replica.name(),
+                    e.toString());
         }
         if (outcome != null) {
             ended.complete(outcome);

@@ -145,7 +145,10 @@ public final class Reconciler {
             hasSlot = assignments.slots().take();
             patience = LOOKS_TO_OPEN;
             if (!hasSlot) {
-                publish(current, Step.CATCHING_UP, "its turn: other partitions led by this broker are being reassigned");
+                publish(
+                        current,
+                        Step.CATCHING_UP,
+                        "its turn: other partitions led by this broker are being reassigned");
                 return;
             }
         }

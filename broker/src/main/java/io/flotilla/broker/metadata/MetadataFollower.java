@@ -88,7 +88,10 @@ public final class MetadataFollower implements ReplicaListener, MetadataCache {
     private void arrived(ByteBuf chunk, Throwable failure) {
         reading = false;
         if (failure != null) {
-            LOG.warn("Failed to read the cluster metadata at offset {}; retrying: {}", replay.next(), failure.toString());
+            LOG.warn(
+                    "Failed to read the cluster metadata at offset {}; retrying: {}",
+                    replay.next(),
+                    failure.toString());
             loop.schedule(this::readOn, RETRY_MS);
             return;
         }

@@ -93,8 +93,8 @@ public final class Metrics {
             counter("flotilla_peer_received_bytes", "Bytes of frames received from other brokers");
 
     /** Places in stored records found damaged. */
-    public final Counter damageFound = counter(
-            "flotilla_log_damage_found", "Corrupt ranges found by reads, scrubs or startup");
+    public final Counter damageFound =
+            counter("flotilla_log_damage_found", "Corrupt ranges found by reads, scrubs or startup");
 
     /** Places in stored records repaired from other replicas. */
     public final Counter damageRepaired =

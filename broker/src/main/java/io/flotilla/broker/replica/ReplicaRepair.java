@@ -52,7 +52,10 @@ final class ReplicaRepair {
         if (!replica.isServing() || damaged.putIfAbsent(damage.file(), damage) != null) {
             return;
         }
-        LOG.error("{}: found corruption: {}. The broker does not serve that range, and repairs it from other replicas", replica.name(), damage);
+        LOG.error(
+                "{}: found corruption: {}. The broker does not serve that range, and repairs it from other replicas",
+                replica.name(),
+                damage);
         peers.damageFound();
         if (damaged.size() == 1) {
             look();
@@ -92,7 +95,9 @@ final class ReplicaRepair {
     private void fill(Damage damage, DamagedSpot spot, List<Integer> members, int next) {
         if (next == members.size()) {
             replica.loss = members.isEmpty() ? "%s, from offset %d on".formatted(damage, spot.offset()) : null;
-            later(damage, "none of the replicas on brokers " + members + " has an intact copy of index " + spot.index());
+            later(
+                    damage,
+                    "none of the replicas on brokers " + members + " has an intact copy of index " + spot.index());
             considerRebuild(spot, members);
             return;
         }
@@ -124,7 +129,11 @@ final class ReplicaRepair {
                 look();
             } else {
                 logThrottle.log(
-                        LOG.atWarn(), "{}: repair from broker {} failed: {}", replica.name(), members.get(next), result);
+                        LOG.atWarn(),
+                        "{}: repair from broker {} failed: {}",
+                        replica.name(),
+                        members.get(next),
+                        result);
                 fill(damage, spot, members, next + 1);
             }
         });

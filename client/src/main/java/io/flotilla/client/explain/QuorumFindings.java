@@ -67,16 +67,18 @@ final class QuorumFindings {
     }
 
     private void electionDue() {
-        findings.add(new Finding(
-                "Enough voters are there, so a leader should be elected within seconds; terms seen: %s."
-                        .formatted(now.replicas().entrySet().stream()
-                                .filter(entry -> now.works(entry.getKey()))
-                                .map(entry -> "broker %d in term %d"
-                                        .formatted(
-                                                entry.getKey(), entry.getValue().term()))
-                                .reduce((a, b) -> a + ", " + b)
-                                .orElse("none")),
-                "run this again; if nothing changes, look for broken links below and for warnings in the brokers' logs"));
+        findings.add(
+                new Finding(
+                        "Enough voters are there, so a leader should be elected within seconds; terms seen: %s."
+                                .formatted(now.replicas().entrySet().stream()
+                                        .filter(entry -> now.works(entry.getKey()))
+                                        .map(entry -> "broker %d in term %d"
+                                                .formatted(
+                                                        entry.getKey(),
+                                                        entry.getValue().term()))
+                                        .reduce((a, b) -> a + ", " + b)
+                                        .orElse("none")),
+                        "run this again; if nothing changes, look for broken links below and for warnings in the brokers' logs"));
     }
 
     private void formerLeaders() {

@@ -79,8 +79,7 @@ final class DirectoryRedo {
             throw e;
         } catch (IOException e) {
             // A segment may have more that was not synced than the journal holds.
-            flusher.fence(new LogFailure(
-                    LogFailure.Kind.IO, path + ": failed to replay the redo journal: " + e, e));
+            flusher.fence(new LogFailure(LogFailure.Kind.IO, path + ": failed to replay the redo journal: " + e, e));
             throw e;
         }
     }

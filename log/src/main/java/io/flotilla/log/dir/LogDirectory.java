@@ -147,7 +147,7 @@ public final class LogDirectory {
             }
             LOG.error(
                     "Log directory {} is full: its {} replicas open once there is free"
- + " space. Free some space on that disk, or enlarge it. {}",
+                            + " space. Free some space on that disk, or enlarge it. {}",
                     path,
                     inventory.logs().size(),
                     e.getMessage());

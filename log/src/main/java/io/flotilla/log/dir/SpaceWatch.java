@@ -37,8 +37,8 @@ final class SpaceWatch {
         if (now && !low) {
             LOG.warn(
                     "Log directory {} has only {} bytes left (log.dir.min.free.bytes is {}): partitions led"
- + " here refuse new records, and reads continue. Delete topics or records, lower"
- + " retention.bytes or retention.ms, or enlarge the disk; writes then resume automatically",
+                            + " here refuse new records, and reads continue. Delete topics or records, lower"
+                            + " retention.bytes or retention.ms, or enlarge the disk; writes then resume automatically",
                     directory,
                     free,
                     minFreeBytes);

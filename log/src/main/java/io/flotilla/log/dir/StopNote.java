@@ -56,9 +56,7 @@ final class StopNote {
      * {@link #running}.
      */
     void cacheLost() {
-        LOG.warn(
-                "Unsynced data in {} is lost, as after a power loss: its disk was detached or has failed",
-                directory);
+        LOG.warn("Unsynced data in {} is lost, as after a power loss: its disk was detached or has failed", directory);
         last = LastStop.POWER_LOST;
     }
 
@@ -107,7 +105,10 @@ final class StopNote {
                 write(() -> LastStop.running(files, directory, LastStop.KILLED));
             } catch (ShortageException e) {
                 settled.set(false);
-                LOG.info("Cannot record yet that all logs in {} are recovered; will retry: {}", directory, e.getMessage());
+                LOG.info(
+                        "Cannot record yet that all logs in {} are recovered; will retry: {}",
+                        directory,
+                        e.getMessage());
             }
         }
     }

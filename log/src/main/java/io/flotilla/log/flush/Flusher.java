@@ -298,7 +298,7 @@ public final class Flusher {
         if (isHanging() && !wasHanging) {
             LOG.error(
                     "Log directory {} hangs: no write has completed for {} s. Leadership moves to"
- + " other brokers where possible. Check the disk and the kernel log",
+                            + " other brokers where possible. Check the disk and the kernel log",
                     directory,
                     HANGING_SECONDS);
         } else if (wasHanging && !isHanging()) {

@@ -93,7 +93,10 @@ final class IndexCheck {
     /** The segment is over. */
     void finish() {
         if (index != null && offsetSlot < index.size()) {
-            damage(offsetFile, (long) offsetSlot * IndexFiles.OFFSET_ENTRY, "has entries beyond the end of the segment");
+            damage(
+                    offsetFile,
+                    (long) offsetSlot * IndexFiles.OFFSET_ENTRY,
+                    "has entries beyond the end of the segment");
         }
         if (index != null && timeSlot < index.timesSize()) {
             damage(timeFile, (long) timeSlot * IndexFiles.TIME_ENTRY, "has entries beyond the end of the segment");

@@ -101,7 +101,10 @@ public final class Verifier {
 
     private void identity(Path directory, boolean present) throws IOException {
         if (!present) {
-            damage(directory.resolve(MetaProperties.FILE), 0, "is missing: the directory's broker and cluster are unknown");
+            damage(
+                    directory.resolve(MetaProperties.FILE),
+                    0,
+                    "is missing: the directory's broker and cluster are unknown");
             return;
         }
         try {

@@ -383,9 +383,7 @@ public final class Recovery {
         }
         notes.add("corruption that no interrupted write explains, after index " + state.lastIndex() + ": " + reason
                 + "; the removed bytes are quarantined"
-                + (losses == Losses.ACCEPTED
-                        ? ""
-                        : ", and this replica does not vote until its leader readmits it"));
+                + (losses == Losses.ACCEPTED ? "" : ", and this replica does not vote until its leader readmits it"));
     }
 
     private Outcome finish(FileHandle last, TailScan scan, String cutReason) throws IOException {

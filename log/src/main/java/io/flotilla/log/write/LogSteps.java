@@ -87,7 +87,8 @@ public final class LogSteps {
         try {
             files.removeDeleted(baseOffsets);
         } catch (IOException e) {
-            LOG.warn("Failed to delete old segments in {}; the next start retries: {}", files.directory(), e.toString());
+            LOG.warn(
+                    "Failed to delete old segments in {}; the next start retries: {}", files.directory(), e.toString());
         }
     }
 

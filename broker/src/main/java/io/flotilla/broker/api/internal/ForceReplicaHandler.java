@@ -215,18 +215,18 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         }
         return living.isEmpty()
                 ? null
-                : "other brokers of this cluster are running and may have its metadata: %s."
- + " Name one in controller.quorum.voters of this broker, beside"
+                : ("other brokers of this cluster are running and may have its metadata: %s."
+                                        + " Name one in controller.quorum.voters of this broker, beside")
                                 .formatted(living)
                         + " itself, and restart it: it then replicates the metadata from there. If it does not become ready, try"
- + " this again with -b and the other's address. Only if none has any metadata, stop them first";
+                        + " this again with -b and the other's address. Only if none has any metadata, stop them first";
     }
 
     /** Begins with nothing. */
     private String foundAnew(RequestContext context, Replica replica) {
         LOG.warn(
                 "UNSAFE RECOVERY of {}, asked for by {}: this replica is empty, and the"
- + " partition restarts empty with it. All its records are lost.",
+                        + " partition restarts empty with it. All its records are lost.",
                 replica.name(),
                 context.clientAddress());
         return replica.group().foundAnew(lateTerm());
@@ -235,7 +235,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     private String forceSoleVoter(RequestContext context, Replica replica) {
         LOG.warn(
                 "UNSAFE RECOVERY of {}, asked for by {}: this replica becomes the only voter of its group with what it holds, up to"
- + " offset {}. Known to be committed: up to offset {}. Later records that other replicas acknowledged are lost.",
+                        + " offset {}. Known to be committed: up to offset {}. Later records that other replicas acknowledged are lost.",
                 replica.name(),
                 context.clientAddress(),
                 replica.logEndOffset(),
