@@ -100,7 +100,7 @@ public final class Broker {
         all.add(new BalanceComponent(parts));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));
-        all.add(new MetricsComponent(parts, groups));
+        all.add(new MetricsComponent(parts, groups, shareState.offsets()));
         if (http) {
             all.add(new HttpComponent(parts));
         }

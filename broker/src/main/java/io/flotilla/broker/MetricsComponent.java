@@ -3,6 +3,7 @@ package io.flotilla.broker;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.MetricsProperties;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.lag.CommitReader;
 import io.flotilla.broker.lag.GroupLag;
 import io.flotilla.broker.lag.LagProbe;
 import io.flotilla.broker.lag.MeasureLagHandler;
@@ -10,6 +11,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.monitor.PartitionHealth;
 import io.flotilla.broker.monitor.TopicSeries;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.share.state.ShareOffsets;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,18 +20,13 @@ import org.jspecify.annotations.NullMarked;
 final class MetricsComponent implements Component {
     private final BrokerParts parts;
 
-    MetricsComponent(BrokerParts parts, GroupComponent groups) {
+    MetricsComponent(BrokerParts parts, GroupComponent groups, ShareOffsets shareOffsets) {
         this.parts = parts;
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
-        GroupLag lag = new GroupLag(
-                groups.coordinators(),
-                parts.metadata(),
-                probe,
-                loop,
-                parts.environment().clock(),
-                parts.metrics());
+        CommitReader commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata());
+        GroupLag lag = new GroupLag(commits, probe, loop, parts.environment().clock(), parts.metrics());
         boolean perPartition = parts.config().get(MetricsProperties.PER_PARTITION);
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()

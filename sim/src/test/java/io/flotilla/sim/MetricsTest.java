@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
+import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.FetchRequest;
@@ -115,6 +117,21 @@ class MetricsTest {
         cluster.broker(4).kill();
         cluster.run(3_000);
         assertThat(scrape(2)).doesNotContainKey(LAG_RECORDS).containsEntry("flotilla_group_lag_unknown_offsets", 1L);
+    }
+
+    @Test
+    void aShareGroupLagsFromItsStartOffset() throws IOException {
+        start(Map.of("share.coordinator.state.topic.num.partitions", "1"), 4);
+        produce(4, nowMs() - 600_000);
+        AlterShareGroupOffsetsRequest reset = new AlterShareGroupOffsetsRequest(
+                "g",
+                List.of(new AlterShareGroupOffsetsRequest.Topic(
+                        "t", List.of(new AlterShareGroupOffsetsRequest.Partition(0, 1)))));
+        assertThat(AclCluster.errors(producer.ask(2, reset, 0, AlterShareGroupOffsetsResponse.class)))
+                .isEmpty();
+        Map<String, Long> scrape = scrape(2);
+        assertThat(scrape).containsEntry(LAG_RECORDS, 1L);
+        assertThat(scrape.get(LAG_SECONDS)).isBetween(601L, 610L);
     }
 
     @Test

@@ -2,10 +2,8 @@ package io.flotilla.broker.lag;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.lag.LagReport.PartitionLag;
 import io.flotilla.broker.lag.LagReport.TopicLag;
-import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metrics.Family;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.metrics.Samples;
@@ -38,8 +36,7 @@ public final class GroupLag implements SeriesSource {
             "topic",
             "partition");
 
-    private final GroupCoordinators groups;
-    private final MetadataCache metadata;
+    private final CommitReader reader;
     private final LagProbe probe;
     private final EventLoop loop;
     private final Clock clock;
@@ -49,15 +46,8 @@ public final class GroupLag implements SeriesSource {
     private long startedNanos;
 
     /** Starts nothing; {@code loop} must be the probe's. */
-    public GroupLag(
-            GroupCoordinators groups,
-            MetadataCache metadata,
-            LagProbe probe,
-            EventLoop loop,
-            Clock clock,
-            Metrics metrics) {
-        this.groups = groups;
-        this.metadata = metadata;
+    public GroupLag(CommitReader reader, LagProbe probe, EventLoop loop, Clock clock, Metrics metrics) {
+        this.reader = reader;
         this.probe = probe;
         this.loop = loop;
         this.clock = clock;
@@ -82,15 +72,10 @@ public final class GroupLag implements SeriesSource {
         long now = clock.nanoTime();
         if (measurement.isDone() && now - startedNanos >= MIN_INTERVAL_NANOS) {
             startedNanos = now;
-            measurement = groups.readAll(machine -> Commit.readAll(machine, metadata.image()))
-                    .thenComposeAsync(
-                            commits -> measure(
-                                    commits.stream().flatMap(List::stream).toList()),
-                            loop)
-                    .exceptionally(failure -> {
-                        LOG.debug("Failed to measure consumer lag; the previous values stay", failure);
-                        return null;
-                    });
+            measurement = reader.read().thenComposeAsync(this::measure, loop).exceptionally(failure -> {
+                LOG.debug("Failed to measure consumer lag; the previous values stay", failure);
+                return null;
+            });
         }
         return measurement;
     }

@@ -54,9 +54,9 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
         for (Commit commit : commits) {
             Lag lag = lags.get(commit.position());
             if (lag != null) {
+                long records = Math.max(0, lag.records() - commit.finished());
                 long ageMs = lag.timestamp() < 0 ? 0 : Math.max(0, nowMs - lag.timestamp());
-                partitions.add(
-                        new PartitionLag(commit.position().partition().partition(), lag.records(), ageMs / 1_000));
+                partitions.add(new PartitionLag(commit.position().partition().partition(), records, ageMs / 1_000));
             }
         }
         return partitions;

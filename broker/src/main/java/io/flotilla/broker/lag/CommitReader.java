@@ -1,0 +1,89 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.CommittedOffset;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.GroupMachine;
+import io.flotilla.broker.group.ListedGroup;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.share.state.ShareOffsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Reads the progress of all groups that this broker coordinates. Thread-safe. */
+public final class CommitReader {
+    private static final String SHARE = "share";
+
+    /** What one coordinator knows. The offsets of share groups are with the share coordinators. */
+    private record Coordinated(List<Commit> commits, List<String> shareGroups) {}
+
+    private final GroupCoordinators groups;
+    private final ShareOffsets shareOffsets;
+    private final MetadataCache metadata;
+
+    public CommitReader(GroupCoordinators groups, ShareOffsets shareOffsets, MetadataCache metadata) {
+        this.groups = groups;
+        this.shareOffsets = shareOffsets;
+        this.metadata = metadata;
+    }
+
+    /** Completes on any thread. Fails while a group coordinator loads; leaves out share groups whose state is unavailable. */
+    CompletableFuture<List<Commit>> read() {
+        return groups.readAll(this::readMachine).thenCompose(all -> {
+            List<String> shareGroups =
+                    all.stream().flatMap(one -> one.shareGroups().stream()).toList();
+            return PartitionCalls.gather(shareGroups, this::readShareGroup)
+                    .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
+                            .flatMap(List::stream)
+                            .toList());
+        });
+    }
+
+    private Outcome<Coordinated> readMachine(GroupMachine machine) {
+        List<Commit> commits = new ArrayList<>();
+        List<String> shareGroups = new ArrayList<>();
+        for (ListedGroup group : machine.list().response()) {
+            if (group.type().equals(SHARE)) {
+                shareGroups.add(group.groupId());
+            } else {
+                machine.fetchAll(group.groupId(), false)
+                        .response()
+                        .forEach((topic, offsets) -> add(group.groupId(), topic, offsets, commits));
+            }
+        }
+        return Outcome.read(new Coordinated(commits, shareGroups));
+    }
+
+    private void add(String group, String topicName, Map<Integer, CommittedOffset> offsets, List<Commit> commits) {
+        TopicInfo topic = metadata.image().topic(topicName);
+        if (topic == null) {
+            return;
+        }
+        offsets.forEach((partition, committed) -> {
+            if (committed.offset() >= 0 && committed.isFor(topic.id()) && topic.hasPartition(partition)) {
+                Position position = new Position(new PartitionId(topic.id(), partition), committed.offset());
+                commits.add(new Commit(group, topicName, position, 0));
+            }
+        });
+    }
+
+    private CompletableFuture<List<Commit>> readShareGroup(String group) {
+        return shareOffsets.list(group).exceptionally(failure -> Map.of()).thenApply(positions -> {
+            List<Commit> commits = new ArrayList<>();
+            positions.forEach((partition, state) -> {
+                TopicInfo topic = metadata.image().topic(partition.topicId());
+                if (topic != null && state.startOffset() >= 0) {
+                    Position position = new Position(partition, state.startOffset());
+                    commits.add(new Commit(group, topic.name(), position, state.finishedCount()));
+                }
+            });
+            return commits;
+        });
+    }
+}
