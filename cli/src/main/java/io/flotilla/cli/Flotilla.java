@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             StartCommand.class,
             ClusterCommand.class,
+            BrokerCommand.class,
             TopicCommand.class,
             ProduceCommand.class,
             ConsumeCommand.class,

@@ -31,7 +31,7 @@ class FlotillaTest extends CommandFixture {
             consume t --max-messages 0               | --max-messages must be 1 or more
             consume t --format %q                    | unknown '%q' in the format
             consume t --format a%                    | '%' at the end of the format
-            cluster                                  | Say what to do: start, stop, status or pids.
+            cluster                                  | Say what to do: start, stop, status, pids, health, rebalance or config.
             cluster start --brokers 8                | --brokers must be 1 to 7, but was 8
             cluster start --heap 512                 | '512' is less than 16 MB; write it with a unit
             cluster start --heap lots                | 'lots' is not a size

@@ -4,6 +4,8 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.config.SecurityProtocol;
+import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.wire.frame.HostPort;
 import java.io.File;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.Optional;
 public final class LocalBroker {
     private static final int HTTP_TIMEOUT_MS = 1_000;
     private static final String START = "start";
+    private static final String DECOMMISSIONED = "decommissioned";
 
     private final int id;
     private final Path dir;
@@ -66,6 +69,27 @@ public final class LocalBroker {
         return dir.resolve("flotilla.log");
     }
 
+    /** Whether the cluster has ever registered this broker, as far as its data tells. */
+    public boolean hasJoined() {
+        try {
+            return MetaProperties.read(new JdkFileSystem(), config().logDirs().get(0))
+                    .map(MetaProperties::clusterId)
+                    .isPresent();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    boolean isDecommissioned() {
+        return Files.exists(dir.resolve(DECOMMISSIONED));
+    }
+
+    void markDecommissioned() throws IOException {
+        Files.writeString(
+                dir.resolve(DECOMMISSIONED),
+                "The cluster has removed this broker, so `flotilla cluster start` skips it.\n");
+    }
+
     /** Whether {@link #address} accepts clients without TLS and SASL. */
     public boolean isPlaintext() {
         return config().listeners().interBroker().protocol() == SecurityProtocol.PLAINTEXT;
@@ -86,14 +110,14 @@ public final class LocalBroker {
         return config().get(BrokerProperties.METRICS_LISTENER);
     }
 
-    private BrokerConfig config() {
+    BrokerConfig config() {
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
         return config;
     }
 
-    private Path properties() {
+    Path properties() {
         return dir.resolve("server.properties");
     }
 

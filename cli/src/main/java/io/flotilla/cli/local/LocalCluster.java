@@ -25,27 +25,40 @@ public final class LocalCluster {
     /** More on one machine only cost memory: five already survive two failures. */
     public static final int MAX_BROKERS = 7;
 
+    /** The ids of decommissioned brokers are not used again. */
+    static final int MAX_ID = 99;
+
     static final String HOST = "127.0.0.1";
+    static final String VOTERS = "controller.quorum.voters";
 
     private static final List<String> PER_BROKER = List.of(
-            "node.id", "broker.id", "listeners", "advertised.listeners", "metrics.listener", "log.dir", "log.dirs");
+            "node.id",
+            "broker.id",
+            "listeners",
+            "advertised.listeners",
+            "metrics.listener",
+            "log.dir",
+            "log.dirs",
+            "logging.file");
 
     private static final long POLL_MS = 50;
     private static final int LOG_LINES = 5;
 
     private final Path dir;
+    private final List<LocalBroker> all;
     private final List<LocalBroker> brokers;
 
-    private LocalCluster(Path dir, List<LocalBroker> brokers) {
+    private LocalCluster(Path dir, List<LocalBroker> all) {
         this.dir = dir;
-        this.brokers = List.copyOf(brokers);
+        this.all = List.copyOf(all);
+        this.brokers = all.stream().filter(broker -> !broker.isDecommissioned()).toList();
     }
 
     /** Opens what is in a directory; a cluster without brokers when nothing is. */
     public static LocalCluster open(Path dir) {
         Path absolute = dir.toAbsolutePath().normalize();
         List<LocalBroker> brokers = new ArrayList<>();
-        for (int id = 1; id <= MAX_BROKERS; id++) {
+        for (int id = 1; id <= MAX_ID; id++) {
             Path brokerDir = brokerDir(absolute, id);
             if (Files.exists(brokerDir.resolve("server.properties"))) {
                 brokers.add(new LocalBroker(id, brokerDir));
@@ -73,7 +86,7 @@ public final class LocalCluster {
     }
 
     /** @throws ConfigException for a property in which brokers must differ */
-    static void requireShared(Map<String, String> settings, int count) {
+    public static void requireShared(Map<String, String> settings, int count) {
         List<String> problems = PER_BROKER.stream()
                 .filter(name -> count > 1 && settings.containsKey(name))
                 .map(name -> "--set " + name + ": each broker needs its own value; edit the server.properties files")
@@ -110,9 +123,50 @@ public final class LocalCluster {
         return open(dir);
     }
 
+    /** Marks brokers so that they are not started again, and returns the smaller cluster. Their data stays. */
+    public LocalCluster withDecommissioned(List<LocalBroker> removed) throws IOException {
+        if (removed.isEmpty()) {
+            return this;
+        }
+        for (LocalBroker broker : removed) {
+            broker.markDecommissioned();
+        }
+        return open(dir).withCurrentVoters();
+    }
+
+    /**
+     * Lists all brokers that have joined in each one's {@code controller.quorum.voters}, so that they find each other after a restart,
+     * whichever of them vote by then.
+     */
+    public LocalCluster withCurrentVoters() throws IOException {
+        String voters = voters(brokers.stream().filter(LocalBroker::hasJoined));
+        for (LocalBroker broker : brokers) {
+            if (!voters.isEmpty()) {
+                broker.write(Map.of(VOTERS, voters));
+            }
+        }
+        return open(dir);
+    }
+
+    /** The value of {@code controller.quorum.voters} for a broker that is to join. */
+    String voters() {
+        List<LocalBroker> joined =
+                brokers.stream().filter(LocalBroker::hasJoined).toList();
+        return joined.isEmpty() ? brokers.get(0).config().explicit().get(VOTERS) : voters(joined.stream());
+    }
+
+    private static String voters(Stream<LocalBroker> brokers) {
+        return brokers.map(broker -> broker.id() + "@" + broker.address()).collect(Collectors.joining(","));
+    }
+
+    int highestId() {
+        return all.get(all.size() - 1).id();
+    }
+
     /** Whether the cluster was created with {@code --secure}. */
     public boolean isSecure() {
-        return Files.exists(brokerDir(dir, 1).resolve(LocalSecurity.KEY_FILE));
+        return all.stream()
+                .anyMatch(broker -> Files.exists(brokerDir(dir, broker.id()).resolve(LocalSecurity.KEY_FILE)));
     }
 
     /** The client properties of a secure cluster's super user. */
@@ -133,7 +187,12 @@ public final class LocalCluster {
         return dir;
     }
 
-    /** By id. */
+    /** The brokers that the cluster has removed, by id. */
+    public List<LocalBroker> decommissioned() {
+        return all.stream().filter(broker -> !brokers.contains(broker)).toList();
+    }
+
+    /** By id, without the decommissioned ones. */
     public List<LocalBroker> brokers() {
         return brokers;
     }
@@ -209,7 +268,7 @@ public final class LocalCluster {
      */
     public void stop(long timeoutMs, Consumer<LocalBroker> onKill) throws InterruptedException {
         Map<LocalBroker, ProcessHandle> processes = new LinkedHashMap<>();
-        for (LocalBroker broker : brokers) {
+        for (LocalBroker broker : all) {
             Optional<ProcessHandle> process = broker.process();
             process.ifPresent(handle -> processes.put(broker, handle));
         }
@@ -231,7 +290,7 @@ public final class LocalCluster {
             Files.deleteIfExists(cluster.adminFile());
             Files.deleteIfExists(cluster.caFile());
         }
-        for (int id = 1; id <= MAX_BROKERS; id++) {
+        for (int id = 1; id <= MAX_ID; id++) {
             Path brokerDir = brokerDir(dir.toAbsolutePath().normalize(), id);
             if (!Files.exists(brokerDir)) {
                 continue;

@@ -1,0 +1,99 @@
+package io.flotilla.cli;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.Balancing;
+import io.flotilla.client.KafkaClient;
+import io.flotilla.wire.message.BrokerState;
+import java.io.PrintWriter;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla broker}: the brokers of a cluster and their states. */
+@NullMarked
+@Command(
+        name = "broker",
+        description = "List brokers, remove one, or put one into maintenance.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = DecommissionCommand.class)
+final class BrokerCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Say what to do: list, decommission or maintenance.");
+    }
+
+    @Command(name = "list", description = "List the brokers with their state, replicas, leaders and disk space.")
+    void list(@Mixin BootstrapOption cluster, @Option(names = "--json", description = "Print JSON.") boolean json) {
+        Balancing.Status status;
+        try (KafkaClient client = cluster.connect()) {
+            status = new Balancing(client).status();
+        }
+        if (json) {
+            out().println(Json.of(Json.tree(status)));
+            return;
+        }
+        Table table =
+                new Table("BROKER", "ADDRESS", "RACK", "STATE", "METADATA", "REPLICAS", "LEADERS", "DATA", "FREE");
+        for (Balancing.Broker broker : status.brokers()) {
+            table.row(
+                    broker.id(),
+                    broker.address(),
+                    broker.rack() == null ? "-" : broker.rack(),
+                    state(broker),
+                    broker.id() == status.metadataLeader() ? "leader" : broker.metadataVoter() ? "voter" : "-",
+                    broker.replicas(),
+                    broker.leaders(),
+                    Amounts.bytes(broker.bytes()),
+                    Amounts.bytes(broker.freeBytes()));
+        }
+        table.print(out());
+        status.brokers().stream().filter(broker -> broker.blocker() != null).forEach(broker -> out().println(
+                        "Broker " + broker.id() + " is blocked: " + broker.blocker()));
+    }
+
+    private static String state(Balancing.Broker broker) {
+        if (broker.alive()) {
+            return broker.state().label();
+        }
+        return broker.state() == BrokerState.ACTIVE
+                ? "down"
+                : "down," + broker.state().label();
+    }
+
+    @Command(
+            name = "maintenance",
+            description =
+                    "Move all leaders off a broker, or let them return. Its replicas stay, also while it is down.")
+    void maintenance(
+            @Mixin BootstrapOption cluster,
+            @Parameters(index = "0", paramLabel = "ID", description = "The broker.") int id,
+            @Parameters(index = "1", paramLabel = "on|off", description = "Start or end maintenance.") String mode) {
+        if (!mode.matches("on|off")) {
+            throw new ParameterException(
+                    spec.subcommands().get("maintenance"), "'" + mode + "' is not allowed; say on or off.");
+        }
+        boolean on = mode.equals("on");
+        try (KafkaClient client = cluster.connect()) {
+            boolean wasOn = new Balancing(client).maintenance(id, on) == BrokerState.MAINTENANCE;
+            if (on == wasOn) {
+                out().println("Broker " + id + (on ? " is already in maintenance." : " is not in maintenance."));
+            } else if (on) {
+                out().println("Broker " + id + " is in maintenance; `flotilla broker list` shows its leaders leave.");
+            } else {
+                out().println("Broker " + id + " is active again; its leaders will return.");
+            }
+        }
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

@@ -1,0 +1,31 @@
+package io.flotilla.cli;
+
+import java.io.Console;
+import org.jspecify.annotations.NullMarked;
+
+/** The user at the keyboard, if there is one. */
+@NullMarked
+final class Terminal {
+    private Terminal() {}
+
+    /** Whether standard input and output are both a terminal. */
+    @SuppressWarnings("SystemConsoleNull") // Java 17 has no other way to tell.
+    static boolean isPresent() {
+        Console console = System.console();
+        if (console == null) {
+            return false;
+        }
+        try {
+            // Java 22 to 24 return a console also for a pipe.
+            return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
+    }
+
+    /** Asks a question and returns whether the answer is yes. Needs {@link #isPresent}. */
+    static boolean confirm(String question) {
+        String answer = System.console().readLine("%s [y/N] ", question);
+        return answer != null && answer.strip().matches("(?i)y|yes");
+    }
+}
