@@ -5,7 +5,9 @@ import io.flotilla.client.Balancing;
 import io.flotilla.client.KafkaClient;
 import io.flotilla.wire.message.BrokerState;
 import java.io.PrintWriter;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,6 +18,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code flotilla broker}: the brokers of a cluster and their states. */
 @NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(
         name = "broker",
         description = "List brokers, remove one, or put one into maintenance.",
@@ -31,13 +34,15 @@ final class BrokerCommand implements Runnable {
     }
 
     @Command(name = "list", description = "List the brokers with their state, replicas, leaders and disk space.")
-    void list(@Mixin BootstrapOption cluster, @Option(names = "--json", description = "Print JSON.") boolean json) {
+    void list(@Mixin BootstrapOption cluster, @Option(names = "--json", description = Json.HELP) boolean json) {
         Balancing.Status status;
         try (KafkaClient client = cluster.connect()) {
             status = new Balancing(client).status();
         }
         if (json) {
-            out().println(Json.of(Json.tree(status)));
+            out().println(Json.of(status.brokers().stream()
+                    .map(broker -> fields(broker, status))
+                    .toList()));
             return;
         }
         Table table =
@@ -59,6 +64,28 @@ final class BrokerCommand implements Runnable {
                         "Broker " + broker.id() + " is blocked: " + broker.blocker()));
     }
 
+    private static Map<String, Object> fields(Balancing.Broker broker, Balancing.Status status) {
+        return Json.object(
+                "broker", broker.id(),
+                "address", broker.address(),
+                "rack", broker.rack(),
+                "state", broker.state().label(),
+                "alive", broker.alive(),
+                "metadataVoter", broker.metadataVoter(),
+                "metadataLeader", broker.id() == status.metadataLeader(),
+                "replicas", broker.replicas(),
+                "leaders", broker.leaders(),
+                "bytes", known(broker.bytes()),
+                "freeBytes", known(broker.freeBytes()),
+                "totalBytes", known(broker.totalBytes()),
+                "bytesToMove", known(broker.bytesToMove()),
+                "blocker", broker.blocker());
+    }
+
+    private static @Nullable Long known(long bytes) {
+        return bytes < 0 ? null : bytes;
+    }
+
     private static String state(Balancing.Broker broker) {
         if (broker.alive()) {
             return broker.state().label();
@@ -76,10 +103,7 @@ final class BrokerCommand implements Runnable {
             @Mixin BootstrapOption cluster,
             @Parameters(index = "0", paramLabel = "ID", description = "The broker.") int id,
             @Parameters(index = "1", paramLabel = "on|off", description = "Start or end maintenance.") String mode) {
-        if (!mode.matches("on|off")) {
-            throw new ParameterException(
-                    spec.subcommands().get("maintenance"), "'" + mode + "' is not allowed; say on or off.");
-        }
+        Usage.of(spec, "maintenance").require(mode.matches("on|off"), "'" + mode + "' is not allowed; say on or off.");
         boolean on = mode.equals("on");
         try (KafkaClient client = cluster.connect()) {
             boolean wasOn = new Balancing(client).maintenance(id, on) == BrokerState.MAINTENANCE;

@@ -23,7 +23,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cluster",
         description = "Check, configure and rebalance a cluster; run one on this machine, for development and tests.",
-        subcommands = {ClusterStartCommand.class, HealthCommand.class, RebalanceCommand.class},
+        subcommands = {
+            ClusterStartCommand.class,
+            HealthCommand.class,
+            RebalanceCommand.class,
+            ClusterConfigCommand.class
+        },
         synopsisSubcommandLabel = "COMMAND")
 final class ClusterCommand implements Runnable {
     private static final long STOP_TIMEOUT_MS = 30_000;
@@ -70,30 +75,30 @@ final class ClusterCommand implements Runnable {
             description = "Show the cluster's brokers.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {"0:every broker is ready", "1:at least one is not, or there is no cluster"})
-    int status() throws IOException {
+    int status(@Option(names = "--json", description = Json.HELP) boolean json) throws IOException {
         LocalCluster cluster = LocalMembers.open(dir());
         if (cluster.brokers().isEmpty()) {
-            out().println("No cluster in " + cluster.dir() + "; make one with: flotilla cluster start");
+            out().println(json ? "[]" : "No cluster in " + cluster.dir() + "; make one with: flotilla cluster start");
             return 1;
         }
-        Table table = new Table("BROKER", "PID", "ADDRESS", "STATE", "UPTIME");
+        Listing listing = new Listing("broker", "pid", "address", "state", "uptime");
         boolean allReady = true;
         for (LocalBroker broker : cluster.brokers()) {
             Optional<ProcessHandle> process = broker.process();
             boolean valid = broker.problems().isEmpty();
             String state = !valid ? "misconfigured" : process.isEmpty() ? "down" : broker.ready() ? READY : "not ready";
             allReady &= state.equals(READY);
-            table.row(
+            listing.row(
                     broker.id(),
-                    process.map(ProcessHandle::pid).map(String::valueOf).orElse("-"),
-                    valid ? broker.address() : "-",
+                    process.map(ProcessHandle::pid).orElse(null),
+                    valid ? broker.address() : null,
                     state,
                     process.flatMap(handle -> handle.info().startInstant())
                             .map(ClusterCommand::uptime)
-                            .orElse("-"));
+                            .orElse(null));
         }
-        cluster.decommissioned().forEach(broker -> table.row(broker.id(), "-", "-", "decommissioned", "-"));
-        table.print(out());
+        cluster.decommissioned().forEach(broker -> listing.row(broker.id(), null, null, "decommissioned", null));
+        listing.print(out(), json);
         cluster.brokers().stream()
                 .flatMap(broker -> broker.problems().stream())
                 .forEach(problem -> spec.commandLine().getErr().println("flotilla: " + problem));
@@ -123,10 +128,10 @@ final class ClusterCommand implements Runnable {
         if (dir == null) {
             return option.connect();
         }
-        if (command.commandLine().getParseResult().hasMatchedOption("--bootstrap")) {
-            throw new ParameterException(
-                    command.commandLine(), "Name the cluster with --dir or with --bootstrap, not both.");
-        }
+        Usage usage = new Usage(command);
+        usage.require(
+                usage.given("--bootstrap", "--command-config") == 0,
+                "--dir goes with neither --bootstrap nor --command-config.");
         LocalCluster cluster = LocalCluster.open(dir);
         if (cluster.brokers().isEmpty()) {
             throw new CommandException("there is no cluster in " + cluster.dir());

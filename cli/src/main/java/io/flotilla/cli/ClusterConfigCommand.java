@@ -22,7 +22,11 @@ import picocli.CommandLine.Spec;
 
 /** {@code flotilla cluster config}: the properties of running brokers. */
 @NullMarked
-@Command(name = "config", description = "Show and change the properties of running brokers.", synopsisSubcommandLabel = "COMMAND")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+@Command(
+        name = "config",
+        description = "Show and change the properties of running brokers.",
+        synopsisSubcommandLabel = "COMMAND")
 final class ClusterConfigCommand implements Runnable {
     private static final String ONE_BROKER = "Change only this broker's own value, which wins over the cluster's.";
 
@@ -39,12 +43,18 @@ final class ClusterConfigCommand implements Runnable {
 
     @Command(
             name = "get",
-            description = "Show a broker's effective properties and where they come from. Without names: those that are set.")
+            description =
+                    "Show a broker's effective properties and where they come from. Without names: those that are set.")
     void get(
             @Mixin BootstrapOption cluster,
-            @Parameters(arity = "0..*", paramLabel = "NAME", description = "The properties.") @Nullable List<String> names,
-            @Option(names = "--broker", paramLabel = "ID", description = "The broker (default: the lowest id that is up).")
-                    @Nullable Integer broker,
+            @Parameters(arity = "0..*", paramLabel = "NAME", description = "The properties.") @Nullable
+                    List<String> names,
+            @Option(
+                            names = "--broker",
+                            paramLabel = "ID",
+                            description = "The broker (default: the lowest id that is up).")
+                    @Nullable
+                    Integer broker,
             @Option(names = "--all", description = "Show defaults too.") boolean all,
             @Option(names = "--json", description = Json.HELP) boolean json) {
         List<Setting> settings;
@@ -53,10 +63,13 @@ final class ClusterConfigCommand implements Runnable {
             settings = configs.describe(broker == null ? configs.brokers().get(0) : broker);
         }
         List<Setting> shown = names == null
-                ? settings.stream().filter(setting -> all || setting.source() != BrokerConfigs.Source.DEFAULT).toList()
+                ? settings.stream()
+                        .filter(setting -> all || setting.source() != BrokerConfigs.Source.DEFAULT)
+                        .toList()
                 : names.stream().map(name -> find(settings, name)).toList();
         if (json) {
-            out().println(Json.of(shown.stream().map(ClusterConfigCommand::fields).toList()));
+            out().println(Json.of(
+                    shown.stream().map(ClusterConfigCommand::fields).toList()));
             return;
         }
         Table table = new Table("NAME", "SOURCE", "CHANGEABLE", "VALUE");
@@ -69,12 +82,16 @@ final class ClusterConfigCommand implements Runnable {
     }
 
     private Setting find(List<Setting> settings, String name) {
-        return settings.stream().filter(setting -> setting.name().equals(name)).findFirst().orElseThrow(() -> {
-            String nearest = BrokerSettings.nearest(name);
-            return new ParameterException(
-                    subcommand("get").commandLine(),
-                    "There is no property " + name + (nearest == null ? "; --all lists them." : "; did you mean " + nearest + "?"));
-        });
+        return settings.stream()
+                .filter(setting -> setting.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> {
+                    String nearest = BrokerSettings.nearest(name);
+                    return new ParameterException(
+                            subcommand("get").commandLine(),
+                            "There is no property " + name
+                                    + (nearest == null ? "; --all lists them." : "; did you mean " + nearest + "?"));
+                });
     }
 
     private static Map<String, Object> fields(Setting setting) {
@@ -86,10 +103,13 @@ final class ClusterConfigCommand implements Runnable {
                 "secret", setting.secret());
     }
 
-    @Command(name = "set", description = "Change properties on all brokers, without a restart. All of them change, or none.")
+    @Command(
+            name = "set",
+            description = "Change properties on all brokers, without a restart. All of them change, or none.")
     void set(
             @Mixin BootstrapOption cluster,
-            @Parameters(arity = "1..*", paramLabel = "NAME=VALUE", description = "The new values.") Map<String, String> values,
+            @Parameters(arity = "1..*", paramLabel = "NAME=VALUE", description = "The new values.")
+                    Map<String, String> values,
             @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker) {
         try (KafkaClient client = parent.connect(cluster, subcommand("set"))) {
             new BrokerConfigs(client).alter(broker, new Configs.Change(values, List.of()));
@@ -113,7 +133,7 @@ final class ClusterConfigCommand implements Runnable {
     }
 
     private CommandSpec subcommand(String name) {
-        return spec.commandLine().getSubcommands().getOrDefault(name, spec.commandLine()).getCommandSpec();
+        return Usage.of(spec, name).command();
     }
 
     private PrintWriter out() {

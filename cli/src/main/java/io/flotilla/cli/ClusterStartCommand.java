@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code flotilla cluster start}: creates, restarts or grows a cluster of processes on this machine. */
 @NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(
         name = "start",
         description = {
@@ -88,8 +89,10 @@ final class ClusterStartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        checkRange("--brokers", brokers, LocalCluster.MAX_BROKERS);
-        checkRange("--base-port", basePort, MAX_PORT - LocalCluster.MAX_BROKERS - LocalCluster.METRICS_OFFSET);
+        Usage usage = new Usage(spec);
+        usage.requirePositive("--brokers", brokers, LocalCluster.MAX_BROKERS);
+        usage.requirePositive(
+                "--base-port", basePort, MAX_PORT - LocalCluster.MAX_BROKERS - LocalCluster.METRICS_OFFSET);
         Map<String, String> settings = settings();
         LocalCluster found = LocalMembers.open(parent.dir());
         boolean isNew = clean || found.brokers().isEmpty();
@@ -200,12 +203,6 @@ final class ClusterStartCommand implements Callable<Integer> {
             settings.put(parts[0].strip(), parts[1].strip());
         }
         return settings;
-    }
-
-    private void checkRange(String option, @Nullable Integer value, int max) {
-        if (value != null && (value < 1 || value > max)) {
-            throw new ParameterException(spec.commandLine(), option + " must be 1 to " + max + ", but was " + value);
-        }
     }
 
     /** Ready brokers know themselves; a cluster is up when they know each other. */

@@ -91,7 +91,8 @@ final class DebugBundle implements AutoCloseable {
     }
 
     private static byte[] scrape(HostPort address) throws IOException {
-        URLConnection http = URI.create("http://" + address + "/metrics").toURL().openConnection();
+        URLConnection http =
+                URI.create("http://" + address + "/metrics").toURL().openConnection();
         http.setConnectTimeout(HTTP_TIMEOUT_MS);
         http.setReadTimeout(HTTP_TIMEOUT_MS);
         try (InputStream in = http.getInputStream()) {
@@ -143,7 +144,15 @@ final class DebugBundle implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (zip) {
-            addJson("about.json", Json.object("time", Instant.now(), "writtenBy", new Flotilla.Version().getVersion()[0], "leftOut", leftOut));
+            addJson(
+                    "about.json",
+                    Json.object(
+                            "time",
+                            Instant.now(),
+                            "writtenBy",
+                            new Flotilla.Version().getVersion()[0],
+                            "leftOut",
+                            leftOut));
         }
     }
 }

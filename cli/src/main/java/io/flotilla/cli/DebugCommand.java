@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,9 +21,11 @@ import picocli.CommandLine.Spec;
 
 /** {@code flotilla debug}: material for a bug report. */
 @NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(name = "debug", description = "Collect material for a bug report.", synopsisSubcommandLabel = "COMMAND")
 final class DebugCommand implements Runnable {
-    private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     @Spec
     private CommandSpec spec;
@@ -42,23 +43,29 @@ final class DebugCommand implements Runnable {
             })
     void bundle(
             @Mixin BootstrapOption cluster,
-            @Option(names = "--out", paramLabel = "FILE", description = "A new file (default: flotilla-debug-TIME.zip).")
-                    @Nullable Path out,
-            @Option(names = "--log", paramLabel = "FILE", description = "Add the last 16 MiB of a broker's log. Repeatable.")
-                    @Nullable List<Path> logs)
+            @Option(
+                            names = "--out",
+                            paramLabel = "FILE",
+                            description = "A new file (default: flotilla-debug-TIME.zip).")
+                    @Nullable
+                    Path out,
+            @Option(
+                            names = "--log",
+                            paramLabel = "FILE",
+                            description = "Add the last 16 MiB of a broker's log. Repeatable.")
+                    @Nullable
+                    List<Path> logs)
             throws IOException {
-        CommandLine command = spec.commandLine().getSubcommands().getOrDefault("bundle", spec.commandLine());
+        Usage usage = Usage.of(spec, "bundle");
         Path file = out == null ? Path.of("flotilla-debug-" + STAMP.format(Instant.now()) + ".zip") : out;
-        if (Files.exists(file)) {
-            throw new ParameterException(command, file + " exists; name a new file with --out.");
-        }
+        usage.require(!Files.exists(file), file + " exists; name a new file with --out.");
         List<Path> logFiles = Objects.requireNonNullElse(logs, List.of());
         for (Path log : logFiles) {
-            if (!Files.isRegularFile(log) || !Files.isReadable(log)) {
-                throw new ParameterException(command, "--log: " + log + " is no file that can be read.");
-            }
+            usage.require(
+                    Files.isRegularFile(log) && Files.isReadable(log),
+                    "--log: " + log + " is no file that can be read.");
         }
-        PrintWriter err = command.getErr();
+        PrintWriter err = spec.commandLine().getErr();
         try (KafkaClient client = cluster.connect();
                 DebugBundle bundle = new DebugBundle(file, problem -> err.println("flotilla: left out " + problem))) {
             bundle.addCluster(client);
@@ -66,6 +73,8 @@ final class DebugCommand implements Runnable {
                 bundle.addLog("logs/" + (i + 1) + "-" + logFiles.get(i).getFileName(), logFiles.get(i));
             }
         }
-        command.getOut().println("Wrote " + file + (logFiles.isEmpty() ? ", without logs; --log FILE adds one" : ""));
+        spec.commandLine()
+                .getOut()
+                .println("Wrote " + file + (logFiles.isEmpty() ? ", without logs; --log FILE adds one" : ""));
     }
 }

@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code flotilla broker decommission}: starts, follows and cancels the removal of a broker. */
 @NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(
         name = "decommission",
         description = {
@@ -48,9 +49,7 @@ final class DecommissionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (cancel && wait) {
-            throw new ParameterException(spec.commandLine(), "--cancel takes effect at once; leave out --wait.");
-        }
+        new Usage(spec).requireAtMostOne("--cancel", "--wait");
         try (KafkaClient client = cluster.connect()) {
             Balancing balancing = new Balancing(client);
             if (cancel) {

@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
             QuotaCommand.class,
             LogCommand.class,
             CompletionCommand.class,
+            DebugCommand.class,
             VersionCommand.class,
             WarmUpCommand.class,
             CommandLine.HelpCommand.class

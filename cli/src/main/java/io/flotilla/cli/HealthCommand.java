@@ -8,9 +8,7 @@ import io.flotilla.client.health.Finding;
 import io.flotilla.client.health.Health;
 import io.flotilla.client.health.StopCheck;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -20,12 +18,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code flotilla cluster health}: what needs attention, and which brokers can be stopped. */
 @NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(
         name = "health",
         description =
@@ -86,13 +84,11 @@ final class HealthCommand implements Callable<Integer> {
     private int checkStop(ClusterState state, int broker) {
         List<Integer> ids =
                 state.brokers().stream().map(ClusterState.Broker::id).toList();
-        if (!ids.contains(broker)) {
-            throw new ParameterException(
-                    spec.commandLine(), "There is no broker " + broker + "; the brokers are " + ids);
-        }
+        new Usage(spec).require(ids.contains(broker), "There is no broker " + broker + "; the brokers are " + ids);
         StopCheck check = StopCheck.of(state, broker);
         if (json) {
-            out().println(Json.of(Json.tree(check)));
+            out().println(Json.of(
+                    Json.object("broker", broker, "safe", check.safe(), "partitions", check.partitions())));
         } else if (check.safe()) {
             out().println("Broker " + broker + " can be stopped now.");
         } else if (check.partitions().isEmpty()) {
@@ -109,35 +105,35 @@ final class HealthCommand implements Callable<Integer> {
     /** The output of {@code --json}. */
     static Map<String, Object> report(ClusterState state) {
         Health health = Health.of(state);
-        Map<String, Object> report = new LinkedHashMap<>();
-        report.put("status", Json.tree(health.status()));
-        report.put("clusterId", state.clusterId());
-        report.put("metadataLeader", state.metadata().leader());
-        report.put("brokers", state.brokers().size());
-        report.put("brokersUp", up(state).size());
-        report.put("partitions", state.partitions().size());
-        report.put("canStop", stoppable(state));
-        report.put(
+        return Json.object(
+                "status", Json.name(health.status()),
+                "clusterId", state.clusterId(),
+                "metadataLeader",
+                        state.metadata().leader() == ClusterState.NO_LEADER
+                                ? null
+                                : state.metadata().leader(),
+                "brokers", state.brokers().size(),
+                "brokersUp", up(state).size(),
+                "partitions", state.partitions().size(),
+                "canStop", stoppable(state),
                 "findings",
-                health.findings().stream().map(HealthCommand::fields).toList());
-        return report;
+                        health.findings().stream().map(HealthCommand::fields).toList());
     }
 
     private static Map<String, Object> fields(Finding finding) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("kind", Json.tree(finding.kind()));
-        fields.put("severity", Json.tree(finding.severity()));
-        fields.put("message", finding.message());
-        fields.put("advice", finding.kind().advice());
-        fields.put("partitions", finding.partitions());
-        return fields;
+        return Json.object(
+                "kind", Json.name(finding.kind()),
+                "severity", Json.name(finding.severity()),
+                "message", finding.message(),
+                "advice", finding.kind().advice(),
+                "partitions", finding.partitions());
     }
 
     private void print(ClusterState state, Health health) {
         PrintWriter out = out();
         out.printf(
                 "The cluster is %s: %d of %s up, %s.%n",
-                health.status().name().toLowerCase(Locale.ROOT),
+                Json.name(health.status()),
                 up(state).size(),
                 Amounts.count(state.brokers().size(), "broker"),
                 Amounts.count(state.partitions().size(), "partition"));

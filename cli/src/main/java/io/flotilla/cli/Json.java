@@ -3,6 +3,7 @@ package io.flotilla.cli;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** Writes JSON for other programs to read: maps, collections, strings, numbers, booleans and null. */
@@ -23,6 +24,11 @@ final class Json {
             object.put((String) namesAndValues[i], namesAndValues[i + 1]);
         }
         return object;
+    }
+
+    /** The name of an enum constant in output: in lower case. */
+    static String name(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
     }
 
     /** The value as text, indented, members in the map's order. */

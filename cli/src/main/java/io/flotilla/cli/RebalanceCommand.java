@@ -6,22 +6,19 @@ import io.flotilla.client.KafkaClient;
 import io.flotilla.wire.message.RebalanceResponse;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code flotilla cluster rebalance}: shows and starts the moves that even out the cluster. */
 @NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(
         name = "rebalance",
         description =
@@ -47,9 +44,7 @@ final class RebalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (wait && (dryRun || json)) {
-            throw new ParameterException(spec.commandLine(), "--wait goes with neither --dry-run nor --json.");
-        }
+        new Usage(spec).require(!wait || !(dryRun || json), "--wait goes with neither --dry-run nor --json.");
         try (KafkaClient client = parent.connect(cluster, spec)) {
             Balancing balancing = new Balancing(client);
             RebalanceResponse plan = balancing.rebalance(dryRun);
@@ -66,13 +61,21 @@ final class RebalanceCommand implements Callable<Integer> {
     }
 
     private Map<String, Object> fields(RebalanceResponse plan) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("dryRun", dryRun);
-        fields.put("replicaMoves", plan.replicaMoves());
-        fields.put("leaderMoves", plan.leaderMoves());
-        fields.put("bytes", plan.bytes());
-        fields.put("moves", Json.tree(plan.moves()));
-        return fields;
+        return Json.object(
+                "dryRun", dryRun,
+                "replicaMoves", plan.replicaMoves(),
+                "leaderMoves", plan.leaderMoves(),
+                "bytes", plan.bytes(),
+                "moves", moves(plan).rows());
+    }
+
+    private static Listing moves(RebalanceResponse plan) {
+        Listing moves = new Listing("topic", "partition", "replicas", "target", "bytes", "reason");
+        for (RebalanceResponse.Move move : plan.moves()) {
+            String topic = move.topic().isEmpty() ? null : move.topic();
+            moves.row(topic, move.partition(), move.replicas(), move.target(), move.bytes(), move.reason());
+        }
+        return moves;
     }
 
     private void print(RebalanceResponse plan) {
@@ -82,15 +85,7 @@ final class RebalanceCommand implements Callable<Integer> {
             return;
         }
         if (dryRun) {
-            Table table = new Table("PARTITION", "REPLICAS", "TARGET", "COPIES", "REASON");
-            plan.moves()
-                    .forEach(move -> table.row(
-                            move.topic().isEmpty() ? "(hidden)" : move.topic() + "-" + move.partition(),
-                            ids(move.replicas()),
-                            ids(move.target()),
-                            Amounts.bytes(move.bytes()),
-                            move.reason()));
-            table.print(out());
+            moves(plan).print(out(), false);
             if (moves > plan.moves().size()) {
                 out().println("... and " + (moves - plan.moves().size()) + " more");
             }
@@ -121,10 +116,6 @@ final class RebalanceCommand implements Callable<Integer> {
             }
         }
         out().println("The rebalance has ended.");
-    }
-
-    private static String ids(List<Integer> brokers) {
-        return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     private PrintWriter out() {

@@ -23,9 +23,10 @@ final class Terminal {
         }
     }
 
-    /** Asks a question and returns whether the answer is yes. Needs {@link #isPresent}. */
+    /** Asks a question and returns whether the answer is yes. */
     static boolean confirm(String question) {
-        String answer = System.console().readLine("%s [y/N] ", question);
+        Console console = System.console();
+        String answer = console == null ? null : console.readLine("%s [y/N] ", question);
         return answer != null && answer.strip().matches("(?i)y|yes");
     }
 }

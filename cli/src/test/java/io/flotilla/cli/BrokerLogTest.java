@@ -79,7 +79,8 @@ class BrokerLogTest {
         assertThat(BrokerSettings.printable(config).toString())
                 .contains("node.id=7", "inter.broker.secret=[hidden]")
                 .doesNotContain("hunter2");
-        assertThat(BrokerSettings.withoutUrlSecrets("https://ann:hunter2@example.com/keys?token=hunter2"))
+        assertThat(BrokerSettings.printable(
+                        "sasl.oauthbearer.jwks.endpoint.url", "https://ann:hunter2@example.com/keys?token=hunter2"))
                 .isEqualTo("https://[hidden]@example.com/keys?[hidden]");
     }
 

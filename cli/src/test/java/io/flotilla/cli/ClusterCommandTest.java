@@ -55,6 +55,15 @@ class ClusterCommandTest extends CommandFixture {
     }
 
     @Test
+    void aClusterDoesNotShrinkByItsBrokerCount() throws IOException {
+        LocalCluster.create(dir, 3, 19_092);
+
+        assertThat(flotilla("cluster", "start", "--dir=" + dir, "--brokers", "2"))
+                .isEqualTo(1);
+        assertThat(err()).contains("flotilla broker decommission ID");
+    }
+
+    @Test
     void oneBrokerThatIsMisconfiguredDoesNotHideTheOthers() throws IOException {
         LocalCluster.create(dir, 3, 19_092);
         Path file = dir.resolve("broker-2/server.properties");

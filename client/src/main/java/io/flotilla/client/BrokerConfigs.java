@@ -62,15 +62,22 @@ public final class BrokerConfigs {
             throw ClientException.fatal("broker " + broker + " is down or unknown; the brokers that are up are " + up);
         }
         DescribeConfigsRequest request = DescribeConfigsRequest.builder()
-                .resources(List.of(new DescribeConfigsRequest.Resource(BROKER_RESOURCE, Integer.toString(broker), null)))
+                .resources(
+                        List.of(new DescribeConfigsRequest.Resource(BROKER_RESOURCE, Integer.toString(broker), null)))
                 .build();
         return client.retrying(() -> {
-            DescribeConfigsResponse.Resource result =
-                    client.call(broker, request, DescribeConfigsResponse.class).results().get(0);
-            ClientException.check(result.errorCode(), "reading the configuration of broker " + broker, result.errorMessage());
+            DescribeConfigsResponse.Resource result = client.call(broker, request, DescribeConfigsResponse.class)
+                    .results()
+                    .get(0);
+            ClientException.check(
+                    result.errorCode(), "reading the configuration of broker " + broker, result.errorMessage());
             return result.configs().stream()
                     .map(config -> new Setting(
-                            config.name(), config.value(), Source.of(config.configSource()), !config.readOnly(), config.isSensitive()))
+                            config.name(),
+                            config.value(),
+                            Source.of(config.configSource()),
+                            !config.readOnly(),
+                            config.isSensitive()))
                     .sorted(Comparator.comparing(Setting::name))
                     .toList();
         });
@@ -82,7 +89,8 @@ public final class BrokerConfigs {
             new Configs(client).alter(Configs.Resource.ALL_BROKERS, "", change);
             return;
         }
-        List<Integer> registered = List.copyOf(new ReplicaReports(client).brokers().keySet());
+        List<Integer> registered =
+                List.copyOf(new ReplicaReports(client).brokers().keySet());
         if (!registered.contains(broker)) {
             throw ClientException.fatal("there is no broker " + broker + "; the brokers are " + registered);
         }

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and changes the settings of topics and groups. Failures are {@link ClientException}s. For one thread. */
+/** Reads and changes the settings of topics, groups and brokers. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
 public final class Configs {
     private static final byte SET = 0;
@@ -26,7 +26,10 @@ public final class Configs {
     /** What has settings. */
     public enum Resource {
         TOPIC("topic", 2, 1),
-        GROUP("group", 32, 8);
+        GROUP("group", 32, 8),
+        BROKER("broker", 4, 2),
+        /** Its name is empty. */
+        ALL_BROKERS("all brokers", 4, 3);
 
         private final String word;
         private final byte code;
@@ -95,7 +98,8 @@ public final class Configs {
                             request, IncrementalAlterConfigsResponse.class)
                     .responses()
                     .get(0);
-            ClientException.check(result.errorCode(), "configuring " + type.word + " " + name, result.errorMessage());
+            ClientException.check(
+                    result.errorCode(), ("configuring " + type.word + " " + name).strip(), result.errorMessage());
         });
     }
 }

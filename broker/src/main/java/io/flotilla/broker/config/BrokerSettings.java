@@ -65,23 +65,24 @@ public final class BrokerSettings {
         return row != null && row.dynamic();
     }
 
-    /**
-     * Returns the properties that differ from the built-in defaults, for a log. Passwords are hidden, also in URLs, and so are settings
-     * that only Kafka has: nothing here knows which of those are secret.
-     */
+    /** Returns the properties that differ from the built-in defaults, each {@linkplain #printable(String, String) without secrets}. */
     public static SortedMap<String, String> printable(BrokerConfig config) {
         SortedMap<String, String> settings = new TreeMap<>(config.derivedDefaults());
         settings.putAll(config.explicit());
-        settings.replaceAll((name, text) -> {
-            Matcher prefixed = PREFIXED.matcher(name);
-            Property<?> own = BrokerProperties.all().get(prefixed.matches() ? prefixed.group(1) : name);
-            return own == null || own.type() == ValueType.PASSWORD ? HIDDEN : withoutUrlSecrets(text);
-        });
+        settings.replaceAll(BrokerSettings::printable);
         return settings;
     }
 
-    /** Hides the user, password and query of any URL in a text. */
-    public static String withoutUrlSecrets(String text) {
+    /**
+     * Returns a property's value for a log or a bug report. It hides passwords, the user and query of a URL, and settings that only
+     * Kafka has: nothing here knows which of those are secret.
+     */
+    public static String printable(String name, String text) {
+        Matcher prefixed = PREFIXED.matcher(name);
+        Property<?> own = BrokerProperties.all().get(prefixed.matches() ? prefixed.group(1) : name);
+        if (own == null || own.type() == ValueType.PASSWORD) {
+            return HIDDEN;
+        }
         return text.replaceAll("://[^/,]*@", "://" + HIDDEN + "@").replaceAll("(://[^?]*\\?).*", "$1" + HIDDEN);
     }
 

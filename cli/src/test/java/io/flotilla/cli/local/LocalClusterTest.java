@@ -76,6 +76,25 @@ class LocalClusterTest {
     }
 
     @Test
+    void aNewBrokerCopiesTheNewestAndNeverTakesADecommissionedId() throws Exception {
+        LocalCluster cluster = new ClusterPlan(dir, 2, basePort - 2, true, Map.of("num.partitions", "7")).create();
+        cluster = cluster.withDecommissioned(List.of(cluster.brokers().get(1)));
+
+        LocalCluster grown = new ClusterGrowth(cluster, 1).create();
+
+        assertThat(grown.brokers()).extracting(LocalBroker::id).containsExactly(1, 3);
+        BrokerConfig added = grown.brokers().get(1).config();
+        assertThat(added.voters()).containsKey(1).doesNotContainKey(3);
+        assertThat(added.explicit())
+                .containsEntry("num.partitions", "7")
+                .containsEntry("listeners", "SASL_SSL://127.0.0.1:" + basePort)
+                .containsEntry(
+                        "ssl.keystore.location",
+                        dir.resolve("broker-3/broker.pem").toString());
+        assertThat(dir.resolve("broker-3/broker.pem")).hasSameTextualContentAs(dir.resolve("broker-1/broker.pem"));
+    }
+
+    @Test
     void brokersStartAreFoundAndStop() throws Exception {
         LocalCluster cluster = LocalCluster.create(dir, 2, basePort);
         List<Integer> ready = new ArrayList<>();

@@ -1,0 +1,162 @@
+package io.flotilla.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.testing.Await;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code cluster health}, {@code cluster config} and {@code debug bundle} against three brokers in this JVM. */
+class OperatorCommandsTest extends CommandFixture {
+    private static final String SECRET = "hunter2-hunter2-hunter2-hunter2-hunter2";
+
+    private final List<String> addresses = new ArrayList<>();
+    private final List<Broker> brokers = new ArrayList<>();
+
+    @TempDir
+    Path dir;
+
+    @BeforeEach
+    void startCluster() throws Exception {
+        addresses.addAll(List.of(freeAddress(), freeAddress(), freeAddress()));
+        for (int id = 1; id <= 3; id++) {
+            BrokerConfig config = BrokerConfig.of(Map.of(
+                    "node.id",
+                    Integer.toString(id),
+                    "controller.quorum.voters",
+                    "1@%s,2@%s,3@%s".formatted(addresses.toArray()),
+                    "listeners",
+                    "PLAINTEXT://" + addresses.get(id - 1),
+                    "metrics.listener",
+                    freeAddress(),
+                    "inter.broker.secret",
+                    SECRET,
+                    "log.dirs",
+                    "/data"));
+            brokers.add(Broker.start(config, new MemoryFileSystem()));
+        }
+        for (Broker broker : brokers) {
+            broker.ready().get(60, TimeUnit.SECONDS);
+        }
+        Await.until("the topic is created", () -> run("topic create orders -p 6 -r 3") == 0);
+        awaitHealth(0, "Any one of these brokers can be stopped now: 1, 2, 3");
+    }
+
+    @AfterEach
+    void stopCluster() {
+        brokers.forEach(Broker::stop);
+        brokers.forEach(Broker::shutdown);
+    }
+
+    @Test
+    void healthFollowsBrokersGoingDown() throws IOException {
+        assertThat(out()).startsWith("The cluster is healthy: 3 of 3 brokers up, 6 partitions.");
+        prints(0, "cluster health --can-stop 2", "Broker 2 can be stopped now.");
+        prints(2, "cluster health --can-stop 9", "the brokers are [1, 2, 3]");
+
+        brokers.get(2).shutdown();
+        awaitHealth(3, "Broker 3 (" + addresses.get(2) + ") is down", "Under-replicated: 7 partitions");
+        prints(3, "cluster health --can-stop 2", "Do not stop broker 2 now: 7 partitions");
+        JsonNode health = json(3, "cluster health");
+        assertThat(health.get("status").asText()).isEqualTo("degraded");
+        assertThat(health.get("canStop")).isEmpty();
+        assertThat(health.findValuesAsText("kind")).containsExactly("broker_down", "under_replicated");
+
+        brokers.get(1).shutdown();
+        awaitHealth(4, "The cluster metadata has no leader", "No leader: 6 partitions");
+    }
+
+    @Test
+    void propertiesChangeForAllBrokersOrForOne() throws IOException {
+        prints(0, "cluster config set log.retention.ms=1000000", "for all brokers");
+        prints(0, "cluster config set log.retention.ms=2000000 --broker 2", "for broker 2");
+        prints(1, "cluster config set log.retention.ms=3000000 min.insync.replicas=none", "must be 1 to");
+        prints(1, "cluster config set node.id=4", "node.id");
+        prints(1, "cluster config set log.retention.ms=1 --broker 9", "the brokers are [1, 2, 3]");
+        prints(2, "cluster config get log.retenton.ms", "did you mean log.retention.ms?");
+        prints(0, "cluster config get log.retention.ms --broker 2", "broker", "2000000");
+
+        prints(0, "cluster config unset log.retention.ms --broker 2", "for broker 2");
+        JsonNode setting =
+                json(0, "cluster config get log.retention.ms --broker 2").get(0);
+        assertThat(setting.get("value").asText()).isEqualTo("1000000");
+        assertThat(setting.get("source").asText()).isEqualTo("cluster");
+        prints(0, "cluster config get", "inter.broker.secret", "[hidden]");
+    }
+
+    @Test
+    void aBundleHoldsNoSecretAndNoRecord() throws IOException {
+        String[] produce = {"produce", "orders", "-b", addresses.get(0)};
+        assertThat(Flotilla.run(new ByteArrayInputStream("hunter2\n".getBytes(UTF_8)), out, err, produce))
+                .isZero();
+        Path file = dir.resolve("bundle.zip");
+        Path log = Files.writeString(dir.resolve("flotilla.log"), "a line\n");
+
+        prints(2, "debug bundle --out " + file + " --log " + dir, "is no file");
+        prints(0, "debug bundle --out " + file + " --log " + log, "Wrote " + file);
+        prints(2, "debug bundle --out " + file, "exists");
+
+        Map<String, String> parts = new TreeMap<>();
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                parts.put(entry.getName(), new String(zip.readAllBytes(), UTF_8));
+            }
+        }
+        assertThat(parts.values()).noneMatch(text -> text.contains("hunter2"));
+        assertThat(parts).containsKeys("about.json", "health.json").containsEntry("logs/1-flotilla.log", "a line\n");
+        assertThat(parts.get("partitions.json")).contains("orders-5");
+        assertThat(parts.get("broker-3/state.json")).contains("commitIndex");
+        assertThat(parts.get("broker-3/properties.json")).contains("\"node.id\": \"3\"");
+        assertThat(parts.get("broker-3/metrics.txt")).contains("flotilla_");
+    }
+
+    private void awaitHealth(int exitCode, String... texts) {
+        Await.until(
+                "health says " + List.of(texts),
+                () -> run("cluster health") == exitCode
+                        && List.of(texts).stream().allMatch(out()::contains));
+    }
+
+    private void prints(int exitCode, String arguments, String... texts) {
+        assertThat(run(arguments)).as("%s: %s%s", arguments, out(), err()).isEqualTo(exitCode);
+        assertThat(out() + err()).contains(texts);
+    }
+
+    private JsonNode json(int exitCode, String arguments) throws IOException {
+        assertThat(run(arguments + " --json")).as(err()).isEqualTo(exitCode);
+        return new ObjectMapper().readTree(out());
+    }
+
+    private int run(String arguments) {
+        out.reset();
+        err.reset();
+        return flotilla((arguments + " -b " + addresses.get(0)).split(" ", -1));
+    }
+
+    private static String freeAddress() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + socket.getLocalPort();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.flotilla.client.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.client.ClusterState;
+import io.flotilla.client.ClusterState.Broker;
+import io.flotilla.client.ClusterState.Disk;
+import io.flotilla.client.ClusterState.Partition;
+import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.ReplicaCodes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Findings and stop checks for a cluster of four brokers, of which 1, 2 and 3 vote on the metadata. */
+class HealthTest {
+    private final List<Disk> disks = new ArrayList<>();
+    private final List<Replica> reports = new ArrayList<>();
+    private final List<String> unread = new ArrayList<>();
+    private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
+
+    @Test
+    void aMoveIsHealthyAtEveryStep() {
+        for (String inSync : List.of("123", "1234", "234")) {
+            Health health = Health.of(cluster(moving(inSync)));
+            assertThat(health.findings()).extracting(Finding::kind).containsExactly(Kind.MOVING);
+            assertThat(health.status()).isEqualTo(Health.Status.HEALTHY);
+        }
+    }
+
+    @Test
+    void theWorstFindingComesFirstAndDecides() {
+        assertThat(Health.of(cluster(partition(1, "123", "12", 1))).status()).isEqualTo(Health.Status.DEGRADED);
+        assertThat(kinds(partition(1, "123", "12", 3))).containsExactly(Kind.BELOW_MIN_IN_SYNC, Kind.UNDER_REPLICATED);
+        assertThat(kinds(partition(-1, "123", "", 1))).containsExactly(Kind.LEADERLESS);
+        assertThat(Health.of(cluster(partition(-1, "123", "", 1))).status()).isEqualTo(Health.Status.CRITICAL);
+    }
+
+    @Test
+    void disksAreFullWhenTheBrokerSaysSo() {
+        disks.addAll(List.of(
+                new Disk("/fine", false, 100, 10),
+                new Disk("/unknown", false, -1, -1),
+                new Disk("/filling", false, 100, 9),
+                new Disk("/full", false, 100, 50),
+                new Disk("/failed", true, -1, -1)));
+        reports.add(open().problem(ReplicaCodes.shortOfSpace("/full")).build());
+
+        assertThat(Health.of(cluster()).findings())
+                .extracting(Finding::message)
+                .containsExactly(
+                        "Log directory /full of broker 1 has 50 B of 100 B free and refuses new records",
+                        "Log directory /failed of broker 1 has failed",
+                        "Log directory /filling of broker 1 has 9 B of 100 B free");
+    }
+
+    @Test
+    void replicasReportOldTransactionsCorruptionAndStops() {
+        reports.add(open().leading(true).txnAgeMs(60_000).build());
+        assertThat(kinds()).isEmpty();
+
+        reports.add(open().leading(true).txnAgeMs(16 * 60_000).build());
+        reports.add(open().loss("offsets 3 to 7").build());
+        reports.add(open().state(ReplicaCodes.STOPPED).build());
+        assertThat(kinds()).containsExactly(Kind.RECORDS_CORRUPT, Kind.REPLICAS_STOPPED, Kind.TRANSACTION_STUCK);
+    }
+
+    @Test
+    void aBrokerCanStopIfEveryPartitionStaysWritable() {
+        assertThat(stoppable(partition(1, "123", "123", 2))).containsExactly(1, 2, 3, 4);
+        assertThat(stoppable(partition(1, "123", "12", 1))).containsExactly(3, 4);
+        assertThat(stoppable(partition(1, "123", "123", 3))).containsExactly(4);
+        assertThat(stoppable(partition(1, "12", "12", 1))).containsExactly(3, 4);
+        assertThat(stoppable(partition(-1, "234", "", 1))).containsExactly(1);
+    }
+
+    @Test
+    void aMoveNeedsBothMajoritiesOnceItsNewReplicaHasCaughtUp() {
+        assertThat(stoppable(moving("123"))).containsExactly(1, 2, 3, 4);
+        assertThat(stoppable(moving("124"))).containsExactly(3);
+    }
+
+    @Test
+    void theMetadataCountsAndSoDoesWhatCouldNotBeRead() {
+        metadata = new Partition("metadata", 1, ids("123"), ids("13"), List.of(), List.of(), 1);
+        assertThat(stoppable()).containsExactly(2, 4);
+
+        unread.add("broker 3");
+        assertThat(stoppable()).isEmpty();
+    }
+
+    private List<Kind> kinds(Partition... partitions) {
+        return Health.of(cluster(partitions)).findings().stream()
+                .map(Finding::kind)
+                .toList();
+    }
+
+    private List<Integer> stoppable(Partition... partitions) {
+        return Stream.of(1, 2, 3, 4)
+                .filter(id -> StopCheck.of(cluster(partitions), id).safe())
+                .toList();
+    }
+
+    private ClusterState cluster(Partition... partitions) {
+        List<Broker> brokers = IntStream.rangeClosed(1, 4)
+                .mapToObj(id -> new Broker(
+                        id,
+                        new HostPort("broker", id),
+                        true,
+                        id == 1 ? disks : List.of(),
+                        id == 1 ? reports : List.of()))
+                .toList();
+        return new ClusterState("id", brokers, metadata, List.of(partitions), Optional.empty(), unread);
+    }
+
+    private static Replica.Builder open() {
+        return Replica.builder().topic("orders").state(ReplicaCodes.OPEN);
+    }
+
+    private static Partition partition(int leader, String replicas, String inSync, int minInSync) {
+        return new Partition("orders-0", leader, ids(replicas), ids(inSync), List.of(), List.of(), minInSync);
+    }
+
+    /** A partition that moves from broker 1 to broker 4. */
+    private static Partition moving(String inSync) {
+        return new Partition("orders-0", 2, ids("1234"), ids(inSync), ids("4"), ids("1"), 1);
+    }
+
+    private static List<Integer> ids(String digits) {
+        return digits.chars().mapToObj(digit -> digit - '0').toList();
+    }
+}
