@@ -103,12 +103,8 @@ final class ClusterStartCommand implements Callable<Integer> {
             out().println("Already running: bootstrap.servers=" + cluster.bootstrap());
             return 0;
         }
-        boolean joining = !isNew && !cluster.brokers().stream().allMatch(LocalBroker::hasJoined);
         out().println("Starting " + ClusterCommand.count(cluster) + " in " + cluster.dir());
         cluster = start(cluster);
-        if (joining) {
-            cluster = cluster.withCurrentVoters();
-        }
         awaitMembers(cluster, isNew);
         printReady(cluster);
         return 0;

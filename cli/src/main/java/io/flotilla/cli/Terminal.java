@@ -5,11 +5,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** The user at the keyboard, if there is one. */
 @NullMarked
+@SuppressWarnings("SystemConsoleNull") // Java 17 has no other way to tell.
 final class Terminal {
     private Terminal() {}
 
     /** Whether standard input and output are both a terminal. */
-    @SuppressWarnings("SystemConsoleNull") // Java 17 has no other way to tell.
     static boolean isPresent() {
         Console console = System.console();
         if (console == null) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -65,7 +66,7 @@ class OperatorCommandsTest extends CommandFixture {
 
     @AfterEach
     void stopCluster() {
-        brokers.forEach(Broker::stop);
+        brokers.stream().map(Broker::stop).toList().forEach(CompletableFuture::join);
         brokers.forEach(Broker::shutdown);
     }
 

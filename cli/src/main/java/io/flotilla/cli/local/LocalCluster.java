@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -123,7 +124,7 @@ public final class LocalCluster {
         return open(dir);
     }
 
-    /** Marks brokers so that they are not started again, and returns the smaller cluster. Their data stays. */
+    /** Marks brokers so that they are not started again, drops them from the others' files, and returns the smaller cluster. Their data stays. */
     public LocalCluster withDecommissioned(List<LocalBroker> removed) throws IOException {
         if (removed.isEmpty()) {
             return this;
@@ -131,32 +132,23 @@ public final class LocalCluster {
         for (LocalBroker broker : removed) {
             broker.markDecommissioned();
         }
-        return open(dir).withCurrentVoters();
-    }
-
-    /**
-     * Lists all brokers that have joined in each one's {@code controller.quorum.voters}, so that they find each other after a restart,
-     * whichever of them vote by then.
-     */
-    public LocalCluster withCurrentVoters() throws IOException {
-        String voters = voters(brokers.stream().filter(LocalBroker::hasJoined));
-        for (LocalBroker broker : brokers) {
-            if (!voters.isEmpty()) {
-                broker.write(Map.of(VOTERS, voters));
-            }
+        LocalCluster smaller = open(dir);
+        for (LocalBroker broker : smaller.brokers) {
+            broker.write(Map.of(VOTERS, smaller.voters()));
         }
         return open(dir);
     }
 
-    /** The value of {@code controller.quorum.voters} for a broker that is to join. */
+    /** A value for {@code controller.quorum.voters}: the brokers that have joined, or those that will found the cluster. */
     String voters() {
         List<LocalBroker> joined =
                 brokers.stream().filter(LocalBroker::hasJoined).toList();
-        return joined.isEmpty() ? brokers.get(0).config().explicit().get(VOTERS) : voters(joined.stream());
-    }
-
-    private static String voters(Stream<LocalBroker> brokers) {
-        return brokers.map(broker -> broker.id() + "@" + broker.address()).collect(Collectors.joining(","));
+        Map<Integer, HostPort> voters =
+                new TreeMap<>(joined.isEmpty() ? brokers.get(0).config().voters() : Map.of());
+        joined.forEach(broker -> voters.put(broker.id(), broker.address()));
+        return voters.entrySet().stream()
+                .map(voter -> voter.getKey() + "@" + voter.getValue())
+                .collect(Collectors.joining(","));
     }
 
     int highestId() {
