@@ -57,7 +57,7 @@ final class ShareStateComponent implements Component {
     }
 
     ShareStateStore store() {
-        return store;
+        return parts.rules().serving().shareStore(store);
     }
 
     ShareOffsets offsets() {

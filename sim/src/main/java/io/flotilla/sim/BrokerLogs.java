@@ -3,6 +3,8 @@ package io.flotilla.sim;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import org.slf4j.LoggerFactory;
 
@@ -37,8 +39,13 @@ final class BrokerLogs extends AppenderBase<ILoggingEvent> implements AutoClosea
                     .say(
                             world.now(),
                             (process == null ? "" : process.name() + ": ") + name.substring(name.lastIndexOf('.') + 1)
-                                    + ": " + event.getFormattedMessage());
+                                    + ": " + event.getFormattedMessage() + causeOf(event));
         }
+    }
+
+    private static String causeOf(ILoggingEvent event) {
+        IThrowableProxy cause = event.getThrowableProxy();
+        return cause == null || event.getLevel() != Level.ERROR ? "" : "\n" + ThrowableProxyUtil.asString(cause);
     }
 
     @Override

@@ -92,6 +92,7 @@ final class SimCluster {
         properties.put("transaction.state.log.num.partitions", "1");
         properties.put("transaction.state.log.segment.bytes", "16384");
         properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "300");
+        properties.putAll(ShareWorkload.properties());
         properties.put("group.min.session.timeout.ms", "1000");
         properties.put("group.initial.rebalance.delay.ms", "100");
         properties.put("feature.auto.upgrade.enable", String.valueOf(!holdsLevels));

@@ -28,6 +28,7 @@ final class Simulation {
     private static final int BOOT_SECONDS = 60;
     private static final int PARTITIONS = 2;
     private static final int CACHES_WRITES_ONE_IN = 8;
+    private static final int SHARE_GROUP_ONE_IN = 3;
     private static final int SMALLEST_SEGMENT = 16 << 10;
     private static final String LINEARIZABLE = "odd";
     private static final List<String> TOPICS = List.of("even", LINEARIZABLE);
@@ -206,6 +207,9 @@ final class Simulation {
         workloads.add(
                 new ConsumerWorkload(newClient("consumer"), history, options.brokers(), reads, PARTITIONS, oracle));
         workloads.add(new FeatureWorkload(newClient("features"), cluster, options.seconds()));
+        if (taste.nextInt(SHARE_GROUP_ONE_IN) == 0) {
+            workloads.add(new ShareWorkload(this::newClient, options.brokers(), TOPICS.get(0), oracle));
+        }
     }
 
     private List<CreateTopicsRequest.Config> configs(String topic) {

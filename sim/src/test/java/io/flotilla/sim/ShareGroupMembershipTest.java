@@ -23,6 +23,8 @@ import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.message.ShareFetchRequest;
+import io.flotilla.wire.message.ShareFetchResponse;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
 import io.flotilla.wire.message.ShareGroupDescribeResponse;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
@@ -176,6 +178,30 @@ class ShareGroupMembershipTest {
         assertThat(error(join("a"))).isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(cluster.await(reset)).isZero();
         assertThat(error(join("a"))).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aFetchCreatesStateOnlyForAGroupWithMembers() {
+        start(1, Map.of());
+        ShareFetchRequest fetch = ShareFetchRequest.builder()
+                .groupId(GROUP)
+                .memberId("a")
+                .maxWaitMs(3_000)
+                .maxRecords(1)
+                .topics(List.of(new ShareFetchRequest.Topic(
+                        cluster.image(1).topic(TOPIC).id(), List.of(new ShareFetchRequest.Partition(0, List.of())))))
+                .build();
+        ask(fetch, ShareFetchResponse.class);
+        join("a");
+        heartbeat("a", -1, null);
+        ask(fetch, ShareFetchResponse.class);
+        assertThat(offsets()).isEmpty();
+
+        join("a");
+        ask(fetch, ShareFetchResponse.class);
+        assertThat(offsets())
+                .extracting(DescribeShareGroupOffsetsResponse.Partition::startOffset)
+                .containsExactly(0L);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.share.state.ShareStateStore;
+
 /**
  * What a replica's promises to clients hang on, each one line. Not a setting: {@link #SERVING} is what runs. They are methods of
  * an object so that tests can break one at a time and prove that the checkers notice; nothing outside this package can.
@@ -43,5 +45,10 @@ public class ServingRules {
     /** Where {@code read_committed} ends: at the first record of an undecided transaction. */
     long lastStableOffset(long stable, long highWatermark) {
         return stable;
+    }
+
+    /** Where share partitions write: an acknowledgement is answered once this store has committed it. */
+    public ShareStateStore shareStore(ShareStateStore store) {
+        return store;
     }
 }

@@ -54,7 +54,7 @@ final class Window {
 
     /** The spans that overlap a range of offsets, uncut; a view that the next update invalidates. */
     Collection<Span> overlapping(long first, long last) {
-        if (first >= end || last < start) {
+        if (Math.max(first, start) >= end || last < start) {
             return List.of();
         }
         return spans.subMap(spans.floorKey(Math.max(first, start)), true, last, true)

@@ -1,8 +1,25 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.share.state.ShareState;
+import io.flotilla.broker.share.state.ShareStateStore;
+import java.util.concurrent.CompletableFuture;
+
 /** Replicas that break one promise each, for the simulator to catch. In this package because only it can break them. */
 public final class WrongServing {
     private WrongServing() {}
+
+    /** Reports success at once, until an earlier write has failed. */
+    private static ShareStateStore.Writer writingBehind(ShareStateStore.Writer writer) {
+        return new ShareStateStore.Writer() {
+            private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+
+            @Override
+            public CompletableFuture<Void> write(ShareState state) {
+                last = last.thenCompose(done -> writer.write(state));
+                return last.isDone() ? last : CompletableFuture.completedFuture(null);
+            }
+        };
+    }
 
     public static final ServingRules RESIGNATION_NOT_ANNOUNCED = new ServingRules() {
         @Override
@@ -29,6 +46,14 @@ public final class WrongServing {
         @Override
         boolean mayAcknowledgeAgain(long lastIndex, long committedIndex) {
             return true;
+        }
+    };
+
+    public static final ServingRules SHARE_ACKNOWLEDGED_BEFORE_COMMIT = new ServingRules() {
+        @Override
+        public ShareStateStore shareStore(ShareStateStore store) {
+            return (key, term) -> store.read(key, term)
+                    .thenApply(loaded -> new ShareStateStore.Loaded(loaded.state(), writingBehind(loaded.writer())));
         }
     };
 
