@@ -78,6 +78,8 @@ import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import io.flotilla.wire.message.ShareOffsetsRequest;
+import io.flotilla.wire.message.StreamsGroupDescribeRequest;
+import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
@@ -154,6 +156,8 @@ public enum ApiKey {
     SHARE_ACKNOWLEDGE(ShareAcknowledgeRequest.API),
     ADD_RAFT_VOTER(AddRaftVoterRequest.API),
     REMOVE_RAFT_VOTER(RemoveRaftVoterRequest.API),
+    STREAMS_GROUP_HEARTBEAT(StreamsGroupHeartbeatRequest.API),
+    STREAMS_GROUP_DESCRIBE(StreamsGroupDescribeRequest.API),
     DESCRIBE_SHARE_GROUP_OFFSETS(DescribeShareGroupOffsetsRequest.API),
     ALTER_SHARE_GROUP_OFFSETS(AlterShareGroupOffsetsRequest.API),
     DELETE_SHARE_GROUP_OFFSETS(DeleteShareGroupOffsetsRequest.API),
