@@ -92,6 +92,7 @@ public final class Broker {
         TransactionComponent transactions = new TransactionComponent(parts, groups);
         all.add(new RecordsComponent(parts, transactions.appends()));
         all.add(groups);
+        all.add(new StreamsGroupComponent(parts, groups));
         all.add(transactions);
         ShareStateComponent shareState = new ShareStateComponent(parts, groups);
         all.add(shareState);

@@ -66,6 +66,8 @@ import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
+import io.flotilla.wire.message.StreamsGroupDescribeRequest;
+import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
@@ -458,11 +460,37 @@ final class RequiredRights {
                                 .build(),
                         group(DESCRIBE)),
                 row(
+                        "StreamsGroupHeartbeat",
+                        (topic, version) -> joinStreamsGroup(
+                                "streams-" + topic.name(),
+                                StreamsGroupHeartbeatRequest.Subtopology.builder()
+                                        .sourceTopics(List.of(topic.name()))
+                                        .build()),
+                        group(READ),
+                        topic(DESCRIBE)),
+                row(
+                        "StreamsGroupDescribe",
+                        (topic, version) -> new StreamsGroupDescribeRequest(List.of("g"), false),
+                        group(DESCRIBE)),
+                row(
                         "DeleteGroups",
                         (topic, version) -> DeleteGroupsRequest.builder()
                                 .groupsNames(List.of("g"))
                                 .build(),
                         group(DELETE)));
+    }
+
+    static ApiMessage joinStreamsGroup(String groupId, StreamsGroupHeartbeatRequest.Subtopology subtopology) {
+        return StreamsGroupHeartbeatRequest.builder()
+                .groupId(groupId)
+                .memberId("m")
+                .processId("p")
+                .rebalanceTimeoutMs(1000)
+                .topology(new StreamsGroupHeartbeatRequest.Topology(0, List.of(subtopology)))
+                .activeTasks(List.of())
+                .standbyTasks(List.of())
+                .warmupTasks(List.of())
+                .build();
     }
 
     private static List<Row> transactions() {

@@ -345,6 +345,7 @@ public final class BrokerProperties {
                             GroupProperties.MIN_SESSION_TIMEOUT_MS,
                             GroupProperties.MAX_SESSION_TIMEOUT_MS,
                             GroupProperties.MAX_SIZE,
+                            GroupProperties.STREAMS_MAX_SIZE,
                             GroupProperties.INITIAL_REBALANCE_DELAY_MS,
                             LogProperties.PRODUCER_ID_EXPIRATION_MS)),
             new Section("Defaults and bounds of group configuration", GroupKeys.brokerProperties()),

@@ -56,6 +56,11 @@ public final class GroupProperties {
             .byDefault("10000")
             .doc("Members of one group; more are refused. Kafka's default is no limit.");
 
+    public static final Property<Integer> STREAMS_MAX_SIZE = Property.integer("group.streams.max.size")
+            .range(1, INT_MAX)
+            .byDefault("10000")
+            .doc("Members of one streams group; more are refused. Kafka's default is no limit.");
+
     public static final Property<Integer> INITIAL_REBALANCE_DELAY_MS = Property.integer(
                     "group.initial.rebalance.delay.ms")
             .range(0, INT_MAX)

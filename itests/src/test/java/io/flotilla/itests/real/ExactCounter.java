@@ -2,18 +2,21 @@ package io.flotilla.itests.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.StreamsMetadata;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
 
@@ -23,17 +26,43 @@ import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
  */
 final class ExactCounter implements AutoCloseable {
     private final KafkaStreams application;
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
     /** Starts the application, whose id is the output topic's name. */
     ExactCounter(Clients clients, String input, String output) {
+        this(clients.bootstrap(), input, output, TestDirectory.empty("streams-" + output), Map.of());
+    }
+
+    /** Starts an instance with {@code group.protocol=streams}. Its endpoint has the state directory's name, and nothing listens there. */
+    static ExactCounter inStreamsGroup(String bootstrap, String input, String output, Path state) {
+        return new ExactCounter(
+                bootstrap,
+                input,
+                output,
+                state,
+                Map.of(
+                        StreamsConfig.GROUP_PROTOCOL_CONFIG,
+                        "streams",
+                        StreamsConfig.APPLICATION_SERVER_CONFIG,
+                        state.getFileName() + ".invalid:80"));
+    }
+
+    /** Runs {@link #inStreamsGroup} with these arguments until it fails or is killed. */
+    public static void main(String[] arguments) {
+        Throwable failure = inStreamsGroup(arguments[0], arguments[1], arguments[2], Path.of(arguments[3]))
+                .failure
+                .join();
+        failure.printStackTrace();
+        System.exit(1);
+    }
+
+    private ExactCounter(String bootstrap, String input, String output, Path state, Map<String, String> more) {
         Properties settings = new Properties();
+        settings.putAll(more);
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, output);
-        settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, clients.bootstrap());
+        settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
         settings.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
-        settings.put(
-                StreamsConfig.STATE_DIR_CONFIG,
-                TestDirectory.empty("streams-" + output).toString());
+        settings.put(StreamsConfig.STATE_DIR_CONFIG, state.toString());
         settings.put(
                 StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG,
                 BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
@@ -49,7 +78,7 @@ final class ExactCounter implements AutoCloseable {
                 .to(output);
         application = new KafkaStreams(builder.build(), settings);
         application.setUncaughtExceptionHandler(e -> {
-            failure.set(e);
+            failure.complete(e);
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });
         application.start();
@@ -68,9 +97,14 @@ final class ExactCounter implements AutoCloseable {
         assertThat(output.size()).as("counts written").isEqualTo(inputRecords);
     }
 
+    /** Returns what this instance knows about all instances, for interactive queries. */
+    Collection<StreamsMetadata> instances() {
+        return application.state().isRunningOrRebalancing() ? application.metadataForAllStreamsClients() : List.of();
+    }
+
     void assertNotFailed() {
-        if (failure.get() != null) {
-            throw new AssertionError("Kafka Streams has stopped", failure.get());
+        if (failure.isDone()) {
+            throw new AssertionError("Kafka Streams has stopped", failure.join());
         }
     }
 

@@ -50,7 +50,7 @@ public sealed interface Layout {
         }
         SortedMap<String, Integer> counts = PartitionCounts.of(topology, existing);
         for (List<String> group : PartitionCounts.copartitionGroups(topology)) {
-            if (group.stream().map(counts::get).distinct().count() > 1) {
+            if (group.stream().map(topic -> counts.get(topic)).distinct().count() > 1) {
                 List<String> found = group.stream()
                         .map(topic -> topic + " has " + counts.get(topic))
                         .toList();

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -73,6 +74,11 @@ public final class Topology {
     /** Returns the id of the subtopology that reads a topic, if one does. */
     public Optional<String> readerOf(String topic) {
         return Optional.ofNullable(readers.get(topic));
+    }
+
+    /** Returns the topics that any subtopology reads. */
+    public Set<String> inputs() {
+        return Collections.unmodifiableSet(readers.keySet());
     }
 
     /** Returns the topics that a subtopology reads; none for an unknown id. */

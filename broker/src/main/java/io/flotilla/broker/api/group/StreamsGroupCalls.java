@@ -1,0 +1,40 @@
+package io.flotilla.broker.api.group;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.streams.StreamsGroups;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs the handlers' commands on the streams groups of this broker's coordinators, if the feature is on. Thread-safe. */
+@NullMarked
+public final class StreamsGroupCalls {
+    private final GroupCoordinators coordinators;
+    private final FeatureGate gate;
+
+    public StreamsGroupCalls(GroupCoordinators coordinators, FeatureGate gate) {
+        this.coordinators = coordinators;
+        this.gate = gate;
+    }
+
+    <R> CompletableFuture<R> submit(String groupId, Function<StreamsGroups, Outcome<R>> command) {
+        return gated(() -> coordinators.submit(groupId, machine -> command.apply(machine.type(StreamsGroups.class))));
+    }
+
+    <R> CompletableFuture<R> read(String groupId, Function<StreamsGroups, Outcome<R>> command) {
+        return gated(() -> coordinators.read(groupId, machine -> command.apply(machine.type(StreamsGroups.class))));
+    }
+
+    private <R> CompletableFuture<R> gated(Supplier<CompletableFuture<R>> call) {
+        try {
+            gate.check();
+        } catch (CoordinatorException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return call.get();
+    }
+}

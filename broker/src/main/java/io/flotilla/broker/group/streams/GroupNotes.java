@@ -1,0 +1,40 @@
+package io.flotilla.broker.group.streams;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** What a coordinator knows about its streams groups outside the log. Its successor starts without it. */
+final class GroupNotes {
+    private final Map<String, Note> notes = new ConcurrentHashMap<>();
+
+    /** The notes on one group. Used on the partition's loop, except that the assignor reads {@link #leftState} on any thread. */
+    static final class Note {
+        volatile LeftState leftState = LeftState.NONE;
+
+        /** The member that asked all others to shut down. It counts until the group is empty. */
+        @Nullable
+        String shutdownRequester;
+
+        @Nullable
+        Endpoints endpoints;
+    }
+
+    Note of(String groupId) {
+        return notes.computeIfAbsent(groupId, id -> new Note());
+    }
+
+    /** Any thread. */
+    LeftState leftState(String groupId) {
+        Note note = notes.get(groupId);
+        return note == null ? LeftState.NONE : note.leftState;
+    }
+
+    /** Drops the notes on deleted groups once they are half of all, so that the cost per call is constant on average. */
+    void prune(Collection<String> groupIds) {
+        if (notes.size() > 2 * groupIds.size()) {
+            notes.keySet().retainAll(groupIds);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.flotilla.broker.group.streams;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.group.membership.Heartbeat;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
+import io.flotilla.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
+import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks and reads heartbeat requests. Refusals are {@link CoordinatorException}s with INVALID_REQUEST. */
+final class HeartbeatRequests {
+    static final int JOIN = 0;
+    static final int LEAVE = -1;
+
+    private HeartbeatRequests() {}
+
+    /** Checks all that does not depend on the group. */
+    static void check(StreamsGroupHeartbeatRequest request) {
+        require(request.instanceId() == null, "Streams groups have no static members; unset group.instance.id.");
+        require(request.taskOffsets() == null && request.taskEndOffsets() == null, "Task offsets are not supported.");
+        require(request.warmupTasks() == null || request.warmupTasks().isEmpty(), "Warm-up tasks are not supported.");
+        require(!request.groupId().isEmpty(), "The group id must not be empty.");
+        require(!request.memberId().isEmpty(), "The member id must not be empty.");
+        require(!"".equals(request.rackId()), "The rack id must not be empty.");
+        require(request.memberEpoch() >= LEAVE, "The member epoch must be -1 or more.");
+        require(
+                (request.activeTasks() == null) == (request.standbyTasks() == null)
+                        && (request.activeTasks() == null) == (request.warmupTasks() == null),
+                "A heartbeat must list tasks of all three roles or of none.");
+        StreamsGroupHeartbeatRequest.Topology topology = request.topology();
+        require(
+                (topology != null) == (request.memberEpoch() == JOIN),
+                "A member sends its topology exactly when it joins.");
+        if (topology != null) {
+            require(topology.epoch() >= 0, "The topology epoch must not be negative.");
+            require(request.rebalanceTimeoutMs() >= 0, "A joining member must send its rebalance timeout.");
+            require(request.processId() != null, "A joining member must send its process id.");
+            require(
+                    List.of().equals(request.activeTasks()) && List.of().equals(request.standbyTasks()),
+                    "A joining member must send empty lists of tasks.");
+            require(
+                    topology.subtopologies().stream()
+                            .allMatch(subtopology ->
+                                    subtopology.sourceTopicRegex().isEmpty()),
+                    "Streams groups cannot read topics by pattern; name the topics, or set group.protocol=classic.");
+        }
+    }
+
+    static Heartbeat<TaskCopy> heartbeat(StreamsGroupHeartbeatRequest request) {
+        List<TaskIds> active = request.activeTasks();
+        List<TaskIds> standby = request.standbyTasks();
+        return new Heartbeat<>(
+                request.memberId(),
+                request.memberEpoch(),
+                active == null || standby == null
+                        ? null
+                        : TaskCopy.parse(active, standby, TaskIds::subtopologyId, TaskIds::partitions));
+    }
+
+    /** Returns the member with what the request says about it. A join says everything; later, null means unchanged. */
+    static StreamsGroupMemberMetadataValue member(
+            StreamsGroupHeartbeatRequest request,
+            StreamsGroups.Caller caller,
+            @Nullable StreamsGroupMemberMetadataValue known) {
+        // Its tasks would move along, perhaps into a process that has copies of them.
+        require(
+                known == null
+                        || request.processId() == null
+                        || known.processId().equals(request.processId()),
+                "A member cannot change its process id; leave the group first.");
+        StreamsGroupMemberMetadataValue base = known == null || request.memberEpoch() == JOIN
+                ? StreamsGroupMemberMetadataValue.builder().rackId(null).build()
+                : known;
+        StreamsGroupHeartbeatRequest.Topology topology = request.topology();
+        StreamsGroupHeartbeatRequest.Endpoint endpoint = request.userEndpoint();
+        List<StreamsGroupHeartbeatRequest.KeyValue> tags = request.clientTags();
+        return new StreamsGroupMemberMetadataValue(
+                null,
+                request.rackId() == null ? base.rackId() : request.rackId(),
+                caller.clientId(),
+                caller.clientHost(),
+                request.rebalanceTimeoutMs() < 0 ? base.rebalanceTimeoutMs() : request.rebalanceTimeoutMs(),
+                topology == null ? base.topologyEpoch() : topology.epoch(),
+                request.processId() == null ? base.processId() : request.processId(),
+                endpoint == null
+                        ? base.userEndpoint()
+                        : new StreamsGroupMemberMetadataValue.Endpoint(endpoint.host(), endpoint.port()),
+                tags == null
+                        ? base.clientTags()
+                        : tags.stream()
+                                .map(tag -> new StreamsGroupMemberMetadataValue.KeyValue(tag.key(), tag.value()))
+                                .toList());
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new CoordinatorException(ErrorCode.INVALID_REQUEST, otherwise);
+        }
+    }
+}
