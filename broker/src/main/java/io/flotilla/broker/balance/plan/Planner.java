@@ -1,0 +1,49 @@
+package io.flotilla.broker.balance.plan;
+
+import java.util.List;
+
+/**
+ * Plans replica moves and leadership transfers. The same input gives the same plan. A large cluster takes seconds, so never call
+ * it on an event loop.
+ *
+ * <p>The goals run in the order of {@link Plan.Reason}. Each takes only steps that bring it strictly closer, by more than a
+ * tolerance, and that respect the goals before it. So planning converges, also if only the first moves of each plan are carried out.
+ */
+public final class Planner {
+    /** A later goal can open a step for an earlier one, so the goals run again; a few passes find all such steps. */
+    private static final int MAX_PASSES = 20;
+
+    /**
+     * What to plan. Replicas always leave brokers that are gone or being decommissioned, and leaders those that are not active.
+     *
+     * @param balanceReplicas whether to pursue the other goals for replicas and preferred leaders
+     * @param maxMoves planning stops at this many moves, or one more to complete a swap
+     * @param imbalancePercent leaders return to a broker that lacks more than this share of its own; 100 for never
+     */
+    public record Scope(boolean balanceReplicas, int maxMoves, int imbalancePercent) {}
+
+    private Planner() {}
+
+    public static Plan plan(ClusterLoad cluster, Scope scope) {
+        Layout layout = new Layout(cluster, scope.maxMoves());
+        Repairs repairs = new Repairs(layout);
+        ReplicaGoals replicas = new ReplicaGoals(layout);
+        LeaderGoals leaders = new LeaderGoals(layout);
+        long steps = -1;
+        for (int pass = 0; pass < MAX_PASSES && layout.steps() > steps; pass++) {
+            steps = layout.steps();
+            repairs.evacuate();
+            if (scope.balanceReplicas()) {
+                repairs.spreadOverRacks();
+                repairs.freeSpace();
+                replicas.evenCounts();
+                replicas.evenBytes();
+                leaders.evenCounts();
+                leaders.evenTraffic();
+                replicas.spreadTopics();
+            }
+        }
+        List<Plan.Move> moves = layout.moves();
+        return new Plan(moves, new Transfers(cluster, moves).plan(scope.imbalancePercent()));
+    }
+}
