@@ -4,6 +4,7 @@
 # The cluster's identity, written once.
 data ClusterIdRecord versions 0 flexible 0+
   clusterId     string
+  balances      bool  tag 0   # founded by a release with the balancer, which then moves replicas unless it is turned off
 
 # A broker that joined, or came back with another address. Replaces what was known of it.
 data ClusterBrokerRecord versions 0-1 flexible 0+

@@ -3,6 +3,7 @@
 api 32052 Rebalance versions 0 flexible 0+
 request
   dryRun           bool
+  unpin            bool          # also move the partitions whose replicas a user chose, now and later
   maxMoves         int32 = 1000  # limits the list of moves, not the totals
 response
   errorCode        int16

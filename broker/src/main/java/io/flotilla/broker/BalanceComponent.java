@@ -1,9 +1,23 @@
 package io.flotilla.broker;
 
+import java.util.concurrent.Executor;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.balance.UsageSurvey;
+import io.flotilla.broker.balance.TransferQueue;
+import io.flotilla.broker.balance.Observer;
+import io.flotilla.broker.balance.BalanceSettings;
+import io.flotilla.broker.balance.BalanceQueries;
+import io.flotilla.broker.balance.Balancer;
+import io.flotilla.broker.api.balance.RebalanceHandler;
+import io.flotilla.broker.api.balance.DescribeBalanceHandler;
+import io.flotilla.broker.api.balance.SetBrokerStateHandler;
+import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.ElectLeadersHandler;
 import io.flotilla.broker.api.internal.TransferLeaderHandler;
 import io.flotilla.broker.balance.DiskRelief;
-import io.flotilla.broker.balance.LeaderBalancer;
 import io.flotilla.broker.balance.RoomQuery;
 import io.flotilla.broker.balance.RoomyTransfer;
 import io.flotilla.broker.component.Component;
@@ -15,39 +29,56 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
-/** Leadership transfers: on request, back to preferred replicas, and away from full or hanging disks. */
+/** Moves replicas and leaders: for balance, maintenance and decommissions, on request, and away from full or hanging disks. */
 @NullMarked
 final class BalanceComponent implements Component {
     private final BrokerParts parts;
     private final TransferLeaderHandler transfer;
-    private final LeaderBalancer balancer;
+    private final MetadataLeader controller;
+    private final Balancer balancer;
+    private final BalanceQueries queries;
     private final DiskRelief diskRelief;
 
-    BalanceComponent(BrokerParts parts) {
+    BalanceComponent(BrokerParts parts, MetadataLeader controller) {
+        this.controller = controller;
         this.parts = parts;
         BrokerConfig config = parts.config();
         int nodeId = config.nodeId();
         RoomQuery freeSpace = new RoomQuery(parts.peers(), config.get(StorageProperties.MIN_FREE_BYTES));
         this.transfer = new TransferLeaderHandler(nodeId, parts.replicas(), parts.peers());
-        this.balancer = new LeaderBalancer(
-                parts.metadataLoop(),
-                parts.view(),
+        EventLoop loop = parts.metadataLoop();
+        Observer observer = observer(parts);
+        TransferQueue transfers = new TransferQueue(
+                loop,
                 new RoomyTransfer(nodeId, parts.replicas(), parts.metadata(), freeSpace, transfer),
-                parts::leadsMetadata,
-                config);
+                config.get(BalanceProperties.LEADER_CONCURRENT_TRANSFERS),
+                parts.metrics().counter("flotilla_balancer_leader_transfers", "Leaderships that the balancer transferred"));
+        this.balancer = new Balancer(loop, observer, controller, parts::metadataReplica, transfers, parts.metrics());
+        this.queries = new BalanceQueries(loop, observer, controller, parts.assignments()::refreshed);
         this.diskRelief = new DiskRelief(nodeId, parts.metadataLoop(), parts.replicas(), parts.metadata(), freeSpace);
+    }
+
+    private static Observer observer(BrokerParts parts) {
+        Clock clock = parts.environment().clock();
+        Executor blocking = parts.environment().scheduler().blocking();
+        DescribeLogDirsRequest everything = DescribeLogDirsRequest.builder().topics(null).build();
+        UsageSurvey survey = new UsageSurvey(
+                parts.metadataLoop(),
+                clock,
+                blocking,
+                parts.view(),
+                broker -> parts.controller().askBroker(broker, ApiKey.DESCRIBE_LOG_DIRS, everything));
+        return new Observer(parts.view(), image -> BalanceSettings.of(parts.layers(image), image), survey, clock, blocking);
     }
 
     @Override
     public List<Handler<?, ?>> handlers() {
-        return List.of(new ElectLeadersHandler(parts.view(), transfer), transfer);
+        return List.of(new ElectLeadersHandler(parts.view(), transfer), transfer, new SetBrokerStateHandler(controller), new DescribeBalanceHandler(queries), new RebalanceHandler(queries));
     }
 
     @Override
     public void start() {
-        if (parts.config().get(BalanceProperties.AUTO_LEADER_REBALANCE)) {
-            balancer.start();
-        }
+        balancer.start();
         diskRelief.start();
     }
 

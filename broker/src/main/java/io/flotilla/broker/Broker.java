@@ -48,6 +48,7 @@ public final class Broker {
     private final ListenerComponent listener;
     private final Components components;
     private final PeriodicTask watch;
+    private final PeerAddresses addresses;
     private final Registration registration;
     private final Readiness readiness;
     private final Runnable closeEnvironment;
@@ -70,8 +71,8 @@ public final class Broker {
         this.listener = new ListenerComponent(parts, authentication.authenticators());
         this.components = new Components(components(controller, authentication, http), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
-        this.registration =
-                new Registration(config, parts, why -> giveUp("The cluster refused its registration: " + why));
+        this.addresses = new PeerAddresses(config, parts.peers(), parts.metadata(), parts.incarnation());
+        this.registration = new Registration(config, parts, addresses, why -> giveUp("The cluster refused its registration: " + why));
         this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
         parts.install(components);
@@ -98,7 +99,7 @@ public final class Broker {
         all.add(shareState);
         all.add(new ShareComponent(parts, shareState.store()));
         all.add(new ShareGroupComponent(parts, groups, shareState.offsets()));
-        all.add(new BalanceComponent(parts));
+        all.add(new BalanceComponent(parts, controller.leader()));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));
         all.add(new MetricsComponent(parts, groups, shareState.offsets()));
@@ -157,7 +158,7 @@ public final class Broker {
     }
 
     private void join() {
-        parts.peers().setPeers(addresses(MetadataImage.EMPTY));
+        addresses.start();
         watch.start();
         loop.execute(() -> parts.openMetadata()
                 .whenCompleteAsync(
@@ -219,7 +220,6 @@ public final class Broker {
         if (closing) {
             return;
         }
-        parts.peers().setPeers(addresses(image));
         if (!settling && image.isRegistered(config.nodeId(), parts.incarnation())) {
             settling = true;
             parts.replicas().settle(image).whenComplete((nothing, failure) -> {
@@ -238,21 +238,6 @@ public final class Broker {
         if (readiness.isCurrent()) {
             components.metadataChanged(image);
         }
-    }
-
-    private SortedMap<Integer, InetSocketAddress> addresses(MetadataImage image) {
-        SortedMap<Integer, InetSocketAddress> addresses = new TreeMap<>();
-        image.brokers().forEach((id, broker) -> {
-            // The listener of the same name has the same protocol, also while brokers move to another one.
-            HostPort alike = broker.address(config.listeners().interBroker().name());
-            HostPort address = alike != null ? alike : new HostPort(broker.host(), broker.port());
-            addresses.put(id, InetSocketAddress.createUnresolved(address.host(), address.port()));
-        });
-        // What is configured for brokers alone goes before what they tell clients: those may come from another network.
-        config.voters()
-                .forEach((id, address) ->
-                        addresses.put(id, InetSocketAddress.createUnresolved(address.host(), address.port())));
-        return addresses;
     }
 
     /** The address clients reach this broker at. */

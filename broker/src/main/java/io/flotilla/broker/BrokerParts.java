@@ -134,7 +134,7 @@ final class BrokerParts {
         this.loop = shards.loopOf(PartitionId.METADATA);
         this.metadata = new MetadataFollower(loop);
         this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);
-        this.controller = new ControllerClient(nodeId, config.voters().keySet(), leaders, peers, loop, this::handlers);
+        this.controller = new ControllerClient(nodeId, this::knownBrokers, leaders, peers, loop, this::handlers);
         this.topicCreator = new TopicCreator(controller);
         this.copies = new PeerCopies(nodeId, peers, this::knownBrokers, metrics.damageFound, metrics.damageRepaired);
         this.assignments = new ClusterAssignments(

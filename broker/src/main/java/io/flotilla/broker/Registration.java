@@ -19,13 +19,15 @@ final class Registration {
 
     private final BrokerConfig config;
     private final BrokerParts parts;
+    private final PeerAddresses addresses;
     private final Consumer<String> onRefusal;
     private final FeatureSupport support;
     private boolean asking;
     private int unledLooks;
 
     /** @param onRefusal hears why the cluster does not take this broker */
-    Registration(BrokerConfig config, BrokerParts parts, Consumer<String> onRefusal) {
+    Registration(BrokerConfig config, BrokerParts parts, PeerAddresses addresses, Consumer<String> onRefusal) {
+        this.addresses = addresses;
         this.config = config;
         this.parts = parts;
         this.onRefusal = onRefusal;
@@ -54,10 +56,12 @@ final class Registration {
                         .toList())
                 .configuredClusterId(config.get(BrokerProperties.CLUSTER_ID))
                 .build();
-        return new BrokerRegistrar(parts.metadataLoop(), parts.controller(), request)
+        BrokerRegistrar registrar = new BrokerRegistrar(parts.metadataLoop(), parts.controller(), request);
+        return registrar
                 .register()
                 .whenComplete((clusterId, failure) -> {
                     asking = false;
+                    addresses.introduce(registrar.brokers());
                     if (failure != null) {
                         onRefusal.accept(failure.getMessage());
                     }

@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.api.internal.ForceReplicaHandler;
 import io.flotilla.broker.api.internal.RangeChecksumHandler;
@@ -55,10 +56,17 @@ final class ReplicaComponent implements Component {
 
     @Override
     public void metadataChanged(MetadataImage image) {
-        parts.shards().limitCopying(parts.layers(image).value(BalanceProperties.LEADER_THROTTLED_RATE));
+        parts.shards().limitCopying(copyRate(image));
         replicas.apply(image);
         parts.leaders().forgetDeleted(previous, image);
         previous = image;
+    }
+
+    /** Bytes per second that leaders here send to learners. */
+    private long copyRate(MetadataImage image) {
+        ConfigLayers layers = parts.layers(image);
+        long rate = layers.value(BalanceProperties.LEADER_THROTTLED_RATE);
+        return image.balance().copying() ? Math.min(rate, layers.value(BalanceProperties.REBALANCE_THROTTLED_RATE)) : rate;
     }
 
     @Override

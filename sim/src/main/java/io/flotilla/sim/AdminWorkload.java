@@ -255,6 +255,14 @@ final class AdminWorkload {
         }
     }
 
+    /** Whether a decommission may take a broker's vote; if so, it no longer counts as a voter here. */
+    boolean mayLoseVote(int broker, int fewest) {
+        if (brokers - formerVoters.size() > fewest) {
+            formerVoters.add(broker);
+        }
+        return formerVoters.contains(broker);
+    }
+
     private void addVoter(int broker) {
         client.world().note("broker " + broker + " is to be a voter again");
         AddRaftVoterRequest request = AddRaftVoterRequest.builder()

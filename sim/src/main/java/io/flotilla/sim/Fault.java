@@ -57,7 +57,11 @@ enum Fault {
     /** A topic is to keep so many bytes, or what is so old, or everything again. */
     RETENTION(3_000),
     /** A broker ceases to be a voter of the metadata, or becomes one again. */
-    VOTERS(3_000);
+    VOTERS(3_000),
+    /** A broker is decommissioned, or that is cancelled. It takes more than three brokers. */
+    DECOMMISSION(2_000),
+    /** A broker is in maintenance for a while. */
+    MAINTENANCE(3_000);
 
     private final int meanMs;
 

@@ -16,6 +16,7 @@ final class FaultDriver {
     private final SimNetwork network;
     private final SimCluster cluster;
     private final AdminWorkload admin;
+    private final BalanceWorkload balance;
     private final RandomGenerator random;
     /** Mean time between two of a kind, in nanoseconds. */
     private final Map<Fault, Long> means = new EnumMap<>(Fault.class);
@@ -39,6 +40,7 @@ final class FaultDriver {
             SimNetwork network,
             SimCluster cluster,
             AdminWorkload admin,
+            BalanceWorkload balance,
             Iterable<Fault> allowed,
             boolean cachesWrites,
             double mostDrift) {
@@ -48,6 +50,7 @@ final class FaultDriver {
         this.network = network;
         this.cluster = cluster;
         this.admin = admin;
+        this.balance = balance;
         this.random = world.newRandom();
         this.victim = 1 + random.nextInt(cluster.size());
         for (Fault fault : allowed) {
@@ -115,6 +118,8 @@ final class FaultDriver {
             case DELETE_RECORDS -> admin.deleteRecords();
             case RETENTION -> admin.changeRetention();
             case VOTERS -> admin.changeVoters(fewestVoters());
+            case DECOMMISSION -> decommission(1 + random.nextInt(cluster.size()));
+            case MAINTENANCE -> balance.maintain();
         }
     }
 
@@ -126,6 +131,12 @@ final class FaultDriver {
                 || damagesFiles()
                 || means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
         return loses ? 3 : 2;
+    }
+
+    private void decommission(int broker) {
+        if (admin.mayLoseVote(broker, fewestVoters())) {
+            balance.decommission(broker);
+        }
     }
 
     private boolean damagesFiles() {

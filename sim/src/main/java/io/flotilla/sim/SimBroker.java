@@ -1,5 +1,6 @@
 package io.flotilla.sim;
 
+import java.util.function.BooleanSupplier;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.BrokerTestHooks;
 import io.flotilla.broker.StartException;
@@ -31,6 +32,8 @@ final class SimBroker {
 
     private long diskDelay = 100_000;
     private Runnable observer = () -> {};
+    private BooleanSupplier decommissioned = () -> false;
+    private Runnable afterDecommission = () -> {};
 
     SimBroker(
             int id,
@@ -111,6 +114,12 @@ final class SimBroker {
     /** About how long the disk takes for a task, in nanoseconds, from the next start on. */
     void setDiskDelay(long nanos) {
         diskDelay = nanos;
+    }
+
+    /** The process may stop by itself while {@code isDecommissioned} holds; {@code then} runs when it has. */
+    void onDecommission(BooleanSupplier isDecommissioned, Runnable then) {
+        decommissioned = isDecommissioned;
+        afterDecommission = then;
     }
 
     /** Told after each thing that the broker did. */
@@ -207,7 +216,8 @@ final class SimBroker {
             if (process == ended) {
                 // One that cannot read its logs while it starts gives up, as at the limit of its open files.
                 boolean couldNotStart = hasFailedToRead() && !isReady();
-                if (!stopping && hasGoodDisk() && !couldNotStart && disk.shortages() == shortagesBefore) {
+                boolean isRetired = decommissioned.getAsBoolean();
+                if (!stopping && !isRetired && hasGoodDisk() && !couldNotStart && disk.shortages() == shortagesBefore) {
                     world.fail("broker " + id + " has stopped though nobody told it to", null);
                 }
                 world.note("broker " + id + " has stopped");
@@ -215,6 +225,9 @@ final class SimBroker {
                 disk.killProcess();
                 network.ended(ended, host(), true);
                 forget();
+                if (isRetired) {
+                    afterDecommission.run();
+                }
             }
         });
     }

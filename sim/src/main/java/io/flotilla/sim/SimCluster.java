@@ -95,6 +95,8 @@ final class SimCluster {
         properties.putAll(ShareWorkload.properties());
         properties.put("group.min.session.timeout.ms", "1000");
         properties.put("group.initial.rebalance.delay.ms", "100");
+        properties.put("leader.imbalance.check.interval.seconds", "1");
+        properties.put("replica.rebuild.delay.ms", "2000");
         properties.put("feature.auto.upgrade.enable", String.valueOf(!holdsLevels));
         properties.put("metadata.log.max.snapshot.interval.ms", String.valueOf(snapshotIntervalMs));
         if (hasAcls) {

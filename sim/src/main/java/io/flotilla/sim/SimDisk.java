@@ -250,6 +250,13 @@ final class SimDisk {
         files.killProcess();
     }
 
+    /** The machine starts over with an empty disk, and gets none of its earlier ones back. */
+    void erase() {
+        earlier.clear();
+        replace();
+        earlier.clear();
+    }
+
     /** Another disk takes this one's place: an empty one, or one of those before, as it was. Returns which, for people. */
     String replace() {
         boolean isEmpty = earlier.isEmpty() || random.nextBoolean();

@@ -62,6 +62,7 @@ final class Simulation {
     private final List<Workload> workloads = new ArrayList<>();
     private final AdminWorkload admin;
     private final DirectoryMoves moves;
+    private final BalanceWorkload balance;
     private final FaultDriver faults;
     private final List<SimClient> clients = new ArrayList<>();
 
@@ -84,8 +85,9 @@ final class Simulation {
                 taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant);
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
+        this.balance = new BalanceWorkload(newClient("balance"), cluster);
         this.faults =
-                new FaultDriver(world, network, cluster, admin, allowedFaults(), cachesWrites, variant.mostDrift());
+                new FaultDriver(world, network, cluster, admin, balance, allowedFaults(), cachesWrites, variant.mostDrift());
     }
 
     private List<Fault> allowedFaults() {
@@ -132,10 +134,12 @@ final class Simulation {
         cluster.all().forEach(broker -> world.after(broker.id() * 30 * SimWorld.MILLIS, broker::start));
         createTopics();
         workloads.forEach(Workload::start);
+        balance.start();
         faults.start();
         runFor(options.seconds());
         faults.heal();
         moves.conclude();
+        balance.conclude();
         if (faults.hangsInTheEnd()) {
             workWithoutADisk();
         }
@@ -162,6 +166,7 @@ final class Simulation {
     /** While one disk hangs, and nothing else is the matter, other brokers lead, and clients get everything done. */
     private void workWithoutADisk() {
         runUntil(() -> moves.unfinished() == null, PATIENCE_SECONDS, moves::unfinished);
+        runUntil(() -> balance.unfinished() == null, PATIENCE_SECONDS, balance::unfinished);
         runUntil(() -> cluster.ailing() == null, PATIENCE_SECONDS, cluster::ailing);
         SimBroker broker = faults.lastToHang();
         Runnable end = faults.hangDisk(broker);
@@ -245,7 +250,7 @@ final class Simulation {
     }
 
     private String unfinishedByBrokers() {
-        String move = moves.unfinished();
+        String move = moves.unfinished() != null ? moves.unfinished() : balance.unfinished();
         return move != null ? move : cluster.unfinished(oracle);
     }
 

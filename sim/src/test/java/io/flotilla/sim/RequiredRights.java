@@ -11,6 +11,9 @@ import static io.flotilla.broker.security.acl.Operation.IDEMPOTENT_WRITE;
 import static io.flotilla.broker.security.acl.Operation.READ;
 import static io.flotilla.broker.security.acl.Operation.WRITE;
 
+import io.flotilla.wire.message.RebalanceRequest;
+import io.flotilla.wire.message.DescribeBalanceRequest;
+import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.sim.AclCluster.Right;
@@ -619,6 +622,9 @@ final class RequiredRights {
                         "UpdateFeatures",
                         (topic, version) -> UpdateFeaturesRequest.builder().build(),
                         cluster(ALTER)),
+                row("SetBrokerState", (topic, version) -> SetBrokerStateRequest.builder().build(), cluster(ALTER)),
+                row("DescribeBalance", (topic, version) -> DescribeBalanceRequest.builder().build(), cluster(DESCRIBE)),
+                row("Rebalance", (topic, version) -> RebalanceRequest.builder().dryRun(true).build(), cluster(ALTER)),
                 row(
                         "ForceReplica",
                         (topic, version) -> ForceReplicaRequest.builder().build(),

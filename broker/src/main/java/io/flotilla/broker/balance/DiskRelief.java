@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Has partitions led elsewhere whose log directory here is short of space, or hangs, so that records can still be written to them.
  * Only by replicas that have room, which their brokers are asked: leadership must not go round among disks that are all full.
- * On one loop.
+ * Unlike the {@link Balancer} it runs on every broker, because it must work while the metadata leader's own disk hangs. On one loop.
  */
 public final class DiskRelief {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRelief.class);

@@ -1,2 +1,2 @@
-/** Moves leadership between brokers: back to preferred replicas, and away from disks that are short of free space. */
+/** Balances the cluster: measures its load, has the planner decide, and carries out the moves and leadership transfers. */
 package io.flotilla.broker.balance;

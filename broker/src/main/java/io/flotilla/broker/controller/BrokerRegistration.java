@@ -74,7 +74,7 @@ final class BrokerRegistration {
         if (clusterId == null) {
             String given = givenClusterId(request);
             clusterId = given == null ? Identifiers.text(Identifiers.random(random)) : given;
-            records.add(RecordType.encode(new ClusterIdRecord(clusterId)));
+            records.add(RecordType.encode(new ClusterIdRecord(clusterId, request.clusterId() == null)));
             if (request.clusterId() != null) {
                 records.addAll(beginAnew());
             }
@@ -105,7 +105,13 @@ final class BrokerRegistration {
                 .including(request.brokerId(), support)
                 .automatic());
         return new Outcome<>(
-                records, RegisterBrokerResponse.builder().clusterId(clusterId).build());
+                records, RegisterBrokerResponse.builder().clusterId(clusterId).brokers(addresses()).build());
+    }
+
+    private List<RegisterBrokerResponse.Broker> addresses() {
+        return state.brokers.values().stream()
+                .map(broker -> new RegisterBrokerResponse.Broker(broker.id(), broker.host(), broker.port()))
+                .toList();
     }
 
     /** The id that the cluster has, or that data or properties give to a new one; null if it gets a random id. */
@@ -161,6 +167,12 @@ final class BrokerRegistration {
                     ErrorCode.INCONSISTENT_CLUSTER_ID,
                     "Broker %d has cluster.id (CLUSTER_ID in a container) %s, but this is cluster %s; correct or remove the setting"
                             .formatted(id, configured, givenClusterId(request)));
+        }
+        if (!state.brokers.containsKey(id) && state.balance.isLeaving(id) && request.clusterId() != null) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REGISTRATION,
+                    "Broker %d has been decommissioned, and other brokers hold all its data. To add it again, start it with empty log.dirs"
+                            .formatted(id));
         }
         checkLevels(id, FeatureSupport.of(request));
         Long known = state.incarnations.get(id);

@@ -184,6 +184,11 @@ public final class ClusterController implements StateMachine {
         return new TopicDeletion(state, config, permissions).delete(request, quota);
     }
 
+    /** The commands of the balancer, for one request. */
+    public BalanceChanges balance() {
+        return new BalanceChanges(state, liveness);
+    }
+
     /** The commands that change ACLs, for one request. */
     public AclChanges acls() {
         return new AclChanges(state);

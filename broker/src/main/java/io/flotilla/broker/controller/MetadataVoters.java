@@ -78,7 +78,7 @@ final class MetadataVoters {
         }
     }
 
-    private static MachineRecord record(List<Integer> voters) {
+    static MachineRecord record(List<Integer> voters) {
         return RecordType.encode(
                 new ClusterVotersRecord(voters.stream().sorted().toList()));
     }

@@ -58,6 +58,9 @@ final class PartitionCreation {
                     existing.id(),
                     existing.partitions(),
                     added.stream().map(ClusterPartitionsRecord.Partition::new).toList())));
+            if (topic.assignments() != null) {
+                records.addAll(Pins.pin(state, existing.id(), existing.partitions(), added.size()));
+            }
             return CreatePartitionsResponse.Topic.builder().name(topic.name()).build();
         } catch (Refusal refusal) {
             return refused(topic.name(), refusal);

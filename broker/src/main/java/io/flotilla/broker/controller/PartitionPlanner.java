@@ -24,7 +24,18 @@ final class PartitionPlanner {
     PartitionPlanner(MetadataState state, BrokerConfig config, Liveness liveness) {
         this.state = state;
         this.maxInCluster = config.get(BrokerProperties.MAX_PARTITIONS);
-        this.placement = new Placement(state.brokers.values(), liveness::isAlive, state.replicaCounts);
+        this.placement = new Placement(
+                state.brokers.values().stream()
+                        .filter(broker -> !state.balance.isLeaving(broker.id()))
+                        .toList(),
+                liveness::isAlive,
+                state.replicaCounts);
+        state.balance.states().keySet().forEach(placement::avoidAsLeader);
+    }
+
+    /** The number of brokers that can take new replicas. */
+    int brokers() {
+        return placement.brokers();
     }
 
     /**
@@ -42,8 +53,11 @@ final class PartitionPlanner {
         if (replicationFactor > placement.brokers()) {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "Replication factor %d is larger than the number of registered brokers, %d"
-                            .formatted(replicationFactor, placement.brokers()));
+                    "Replication factor %d is larger than the number of registered brokers, %d%s"
+                            .formatted(
+                                    replicationFactor,
+                                    placement.brokers(),
+                                    placement.brokers() < state.brokers.size() ? ", without those being decommissioned" : ""));
         }
         planned += partitions;
         return placement.place(existing, partitions, replicationFactor);
@@ -103,6 +117,8 @@ final class PartitionPlanner {
         } else if (!state.brokers.keySet().containsAll(replicas)) {
             problem = "%s names a broker that is not registered; these are: %s"
                     .formatted(replicas, state.brokers.keySet());
+        } else if (replicas.stream().anyMatch(state.balance::isLeaving)) {
+            problem = replicas + " names a broker that is being decommissioned";
         }
         if (problem != null) {
             throw new Refusal(

@@ -20,6 +20,7 @@ import java.util.function.IntPredicate;
 final class Placement {
     private final int[] ids;
     private final boolean[] dead;
+    private final boolean[] avoidedAsLeader;
     private final int[] rack;
     private final Map<Integer, Integer> indexOfId = new LinkedHashMap<>();
     private final int[] clusterLeaders;
@@ -44,6 +45,7 @@ final class Placement {
         int count = brokers.size();
         ids = new int[count];
         dead = new boolean[count];
+        avoidedAsLeader = new boolean[count];
         rack = new int[count];
         clusterLeaders = new int[count];
         clusterReplicas = new int[count];
@@ -62,6 +64,14 @@ final class Placement {
         topicFollowers = new int[count][count];
         chosen = new boolean[count];
         rackReplicas = new int[racks.size()];
+    }
+
+    /** Makes a broker the preferred leader only where no other living one can be. */
+    void avoidAsLeader(int brokerId) {
+        Integer index = indexOfId.get(brokerId);
+        if (index != null) {
+            avoidedAsLeader[index] = true;
+        }
     }
 
     /** Number of brokers: the largest replication factor there can be. */
@@ -132,6 +142,7 @@ final class Placement {
 
     private int compareAsLeader(int a, int b) {
         int order = Boolean.compare(dead[a], dead[b]);
+        order = order != 0 ? order : Boolean.compare(avoidedAsLeader[a], avoidedAsLeader[b]);
         order = order != 0 ? order : topicLeaders[a] - topicLeaders[b];
         order = order != 0 ? order : topicReplicas[a] - topicReplicas[b];
         order = order != 0 ? order : clusterLeaders[a] - clusterLeaders[b];

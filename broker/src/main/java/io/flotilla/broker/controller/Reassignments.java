@@ -72,6 +72,8 @@ final class Reassignments {
             } else {
                 move(topic, index, now, asked.replicas(), mayResize);
             }
+            // Also after a cancellation, or the balancer would start its move again.
+            records.addAll(Pins.pin(state, topic.id(), index, 1));
             return new AlterPartitionReassignmentsResponse.Partition(index, ErrorCode.NONE.code(), null);
         } catch (Refusal refusal) {
             return new AlterPartitionReassignmentsResponse.Partition(index, refusal.code(), refusal.getMessage());
@@ -101,7 +103,7 @@ final class Reassignments {
     }
 
     private void move(TopicInfo topic, int partition, Assignment now, List<Integer> target, boolean mayResize) {
-        String problem = problem(target);
+        String problem = problem(target, now);
         if (problem != null) {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
@@ -122,6 +124,17 @@ final class Reassignments {
         put(topic, partition, now, now.origin(), target);
     }
 
+    /** Gives a partition the target that the balancer chose, also in the middle of a move. */
+    void retarget(TopicInfo topic, int partition, List<Integer> target) {
+        Assignment now = topic.assignments().get(partition);
+        put(topic, partition, now, now.origin(), target);
+    }
+
+    /** The records of the changes so far. */
+    List<MachineRecord> records() {
+        return records;
+    }
+
     /** Gives each partition of a topic that has fewer replicas than this one on a broker that is about to register. */
     List<MachineRecord> addReplicas(TopicInfo topic, int broker, int factor) {
         for (int partition = 0; partition < topic.partitions(); partition++) {
@@ -137,7 +150,7 @@ final class Reassignments {
         return records;
     }
 
-    private String problem(List<Integer> replicas) {
+    private String problem(List<Integer> replicas, Assignment now) {
         if (replicas.isEmpty()) {
             return "there must be at least one";
         }
@@ -150,6 +163,9 @@ final class Reassignments {
         if (!state.brokers.keySet().containsAll(replicas)) {
             return "%s names a broker that is not registered; these are: %s"
                     .formatted(replicas, state.brokers.keySet());
+        }
+        if (Assignment.without(replicas, now.replicas()).stream().anyMatch(state.balance::isLeaving)) {
+            return replicas + " adds a broker that is being decommissioned";
         }
         return null;
     }

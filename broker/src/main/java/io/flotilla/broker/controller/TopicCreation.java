@@ -92,6 +92,7 @@ final class TopicCreation {
             }
             UUID id = newId();
             add(topic.name(), id, replicas, configs);
+            records.addAll(Pins.pin(state, id, 0, topic.assignments().size()));
             if (!validateOnly) {
                 settings.warnOfIgnored();
                 EvenFactorPolicy.warnOfTwo(
@@ -150,7 +151,7 @@ final class TopicCreation {
         return planner.place(
                 List.of(),
                 partitions,
-                evenFactors.factor(factor, TopicNames.isInternal(topic.name()), state.brokers.size()));
+                evenFactors.factor(factor, TopicNames.isInternal(topic.name()), planner.brokers()));
     }
 
     private List<List<Integer>> assigned(CreateTopicsRequest.Topic topic) {

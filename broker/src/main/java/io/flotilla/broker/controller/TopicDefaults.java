@@ -41,6 +41,7 @@ final class TopicDefaults {
     private int expectedBrokers() {
         Set<Integer> brokers = new HashSet<>(state.metadataVoters);
         brokers.addAll(state.brokers.keySet());
+        brokers.removeIf(state.balance::isLeaving);
         return brokers.size();
     }
 

@@ -26,6 +26,8 @@ public final class MetadataImage {
     private final TreePMap<Integer, FeatureSupport> featureSupport;
     private final List<Integer> metadataVoters;
     private final Acls acls;
+    private final BalanceState balance;
+    private final boolean balancesByDefault;
     private final TreePMap<Integer, Disks> disks;
     private final TreePMap<String, TopicInfo> topicsByName;
     private final HashPMap<UUID, TopicInfo> topicsById;
@@ -47,6 +49,8 @@ public final class MetadataImage {
         this.featureSupport = state.featureSupport;
         this.metadataVoters = state.metadataVoters;
         this.acls = state.acls;
+        this.balance = state.balance;
+        this.balancesByDefault = state.balancesByDefault;
         this.disks = state.disks;
         this.topicsByName = state.topicsByName;
         this.topicsById = state.topicsById;
@@ -103,6 +107,16 @@ public final class MetadataImage {
     /** The brokers that vote in the metadata group; empty before the first broker has registered. */
     public List<Integer> metadataVoters() {
         return metadataVoters;
+    }
+
+    /** The brokers' states, pinned partitions, and what the balancer is doing. */
+    public BalanceState balance() {
+        return balance;
+    }
+
+    /** Whether replicas move automatically where no property says so: false in a cluster that an earlier release founded. */
+    public boolean balancesByDefault() {
+        return balancesByDefault;
     }
 
     /** The access control lists. */

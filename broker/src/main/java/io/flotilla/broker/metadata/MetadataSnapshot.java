@@ -67,7 +67,7 @@ final class MetadataSnapshot {
         // First, so that a broker that is too old says so before it meets a record type that it does not know.
         add(state.features.toRecord());
         if (state.clusterId != null) {
-            add(new ClusterIdRecord(state.clusterId));
+            add(new ClusterIdRecord(state.clusterId, state.balancesByDefault));
         }
         add(new ClusterVotersRecord(state.metadataVoters));
         add(new ClusterProducerIdsRecord(state.nextProducerId));
@@ -75,6 +75,8 @@ final class MetadataSnapshot {
         state.brokers.values().forEach(this::addBroker);
         // After the brokers: it replaces the directories that their records imply.
         state.disks.forEach((broker, disks) -> add(StateRecords.of(broker, disks)));
+        // After the brokers too: a first registration resets the state.
+        state.balance.toRecords().forEach(this::add);
         state.quotas.toRecords().forEach(this::add);
         addConfigs(ConfigResource.BROKER, "", state.clusterConfigs);
         state.brokerConfigs.forEach((broker, configs) -> addConfigs(ConfigResource.BROKER, broker.toString(), configs));

@@ -1,5 +1,8 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterPinRecord;
+import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterAclRecord;
@@ -47,6 +50,9 @@ public final class MetadataState {
     public List<Integer> metadataVoters = List.of();
 
     public Acls acls = Acls.NONE;
+    public BalanceState balance = BalanceState.INITIAL;
+    /** See {@link MetadataImage#balancesByDefault}. */
+    boolean balancesByDefault;
 
     public final ReplicaCounts replicaCounts = new ReplicaCounts();
     public TreePMap<Integer, BrokerInfo> brokers = TreePMap.empty();
@@ -119,6 +125,13 @@ public final class MetadataState {
             quotas = quotas.with(quota);
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();
+            balancesByDefault = id.balances();
+        } else if (message instanceof ClusterBrokerStateRecord broker) {
+            balance = balance.with(broker);
+        } else if (message instanceof ClusterPinRecord pin) {
+            balance = balance.with(pin);
+        } else if (message instanceof ClusterRebalanceRecord rebalance) {
+            balance = balance.with(rebalance);
         } else if (message instanceof ClusterTopicStateRecord topic) {
             add(StateRecords.topic(topic));
         } else if (message instanceof ClusterDisksStateRecord broker) {
@@ -139,6 +152,9 @@ public final class MetadataState {
 
     private void register(ClusterBrokerRecord record, long at) {
         int id = record.brokerId();
+        if (!brokers.containsKey(id)) {
+            balance = balance.withoutBroker(id);
+        }
         brokers = brokers.plus(id, BrokerInfo.of(record));
         incarnations = incarnations.plus(id, record.incarnation());
         registrations = registrations.plus(id, at);
@@ -153,6 +169,9 @@ public final class MetadataState {
         registrations = registrations.minus(broker);
         featureSupport = featureSupport.minus(broker);
         disks = disks.minus(broker);
+        if (!balance.isLeaving(broker)) {
+            balance = balance.withoutBroker(broker);
+        }
     }
 
     private void add(ClusterTopicRecord record, long at) {
@@ -210,6 +229,7 @@ public final class MetadataState {
         namesByMetricForm = namesByMetricForm.minus(TopicNames.metricForm(topic.name()));
         partitionCount -= topic.partitions();
         replicaCounts.remove(topic.replicas());
+        balance = balance.withoutTopic(topic.id());
         rememberDeletion(topic.id(), at);
     }
 

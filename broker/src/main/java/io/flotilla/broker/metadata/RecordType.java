@@ -1,5 +1,8 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterPinRecord;
+import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
@@ -90,6 +93,9 @@ public enum RecordType {
             ClusterScramRemovalRecord.HIGHEST_VERSION,
             ClusterScramRemovalRecord::read),
     SCRAM_KEY(37, ClusterScramKeyRecord.class, ClusterScramKeyRecord.HIGHEST_VERSION, ClusterScramKeyRecord::read),
+    BROKER_STATE(50, ClusterBrokerStateRecord.class, ClusterBrokerStateRecord.HIGHEST_VERSION, ClusterBrokerStateRecord::read),
+    PIN(51, ClusterPinRecord.class, ClusterPinRecord.HIGHEST_VERSION, ClusterPinRecord::read),
+    REBALANCE(52, ClusterRebalanceRecord.class, ClusterRebalanceRecord.HIGHEST_VERSION, ClusterRebalanceRecord::read),
     QUOTA(40, ClusterQuotaRecord.class, ClusterQuotaRecord.HIGHEST_VERSION, ClusterQuotaRecord::read);
 
     private static final RecordType[] TYPES = values();

@@ -20,26 +20,26 @@ public final class ControllerClient implements ControllerChannel {
     private static final long TIMEOUT_MS = 10_000;
 
     private final int nodeId;
-    private final List<Integer> voters;
+    private final Supplier<? extends Collection<Integer>> brokers;
     private final LeaderTable leaders;
     private final Peers peers;
     private final EventLoop loop;
     private final Supplier<HandlerTable> table;
 
     /**
-     * @param voters brokers to ask who leads, while that is not known
+     * @param brokers those to ask who leads, while that is not known
      * @param loop on which handlers here are called
      * @param table asked for at each call, as it is made after this
      */
     public ControllerClient(
             int nodeId,
-            Collection<Integer> voters,
+            Supplier<? extends Collection<Integer>> brokers,
             LeaderTable leaders,
             Peers peers,
             EventLoop loop,
             Supplier<HandlerTable> table) {
         this.nodeId = nodeId;
-        this.voters = List.copyOf(voters);
+        this.brokers = brokers;
         this.leaders = leaders;
         this.peers = peers;
         this.loop = loop;
@@ -49,11 +49,16 @@ public final class ControllerClient implements ControllerChannel {
     @Override
     public <R extends ApiMessage> CompletableFuture<R> ask(ApiKey api, ApiMessage request) {
         Leader leader = leaders.leader(PartitionId.METADATA);
-        if (leader == null) {
-            for (int voter : voters) {
-                if (peers.isConnected(voter)) {
+        // A broker may learn the leader's address only from the answer to its registration.
+        boolean isUnreachable = leader != null
+                && api == ApiKey.REGISTER_BROKER
+                && leader.brokerId() != nodeId
+                && !peers.isConnected(leader.brokerId());
+        if (leader == null || isUnreachable) {
+            for (int broker : brokers.get()) {
+                if (peers.isConnected(broker)) {
                     // Leaders announce themselves to brokers that are registered; another broker passes the request on.
-                    return peers.call(voter, api, api.highestVersion(), request, TIMEOUT_MS);
+                    return peers.call(broker, api, api.highestVersion(), request, TIMEOUT_MS);
                 }
             }
             return CompletableFuture.failedFuture(

@@ -1,5 +1,8 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterPinRecord;
+import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.QuotaTable;
@@ -44,8 +47,11 @@ final class RandomChanges {
         if (random.nextInt(12) == 0) {
             return userChange();
         }
+        if (random.nextInt(12) == 0) {
+            return balanceChange(state);
+        }
         return switch (random.nextInt(17)) {
-            case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9));
+            case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9), random.nextBoolean());
             case 1 -> new ClusterVotersRecord(someBrokers());
             case 2 -> new ClusterProducerIdsRecord(random.nextLong(1L << 40));
             case 3 -> state.features.with(Map.of(Feature.FORMAT, 2)).toRecord();
@@ -56,6 +62,16 @@ final class RandomChanges {
             case 15 -> quotaChange();
             default -> topicChange(state);
         };
+    }
+
+    private Message balanceChange(MetadataState state) {
+        TopicInfo topic = state.topicsByName.get("topic." + random.nextInt(8));
+        if (topic != null && random.nextBoolean()) {
+            return new ClusterPinRecord(topic.id(), List.of(random.nextInt(topic.partitions())), random.nextBoolean());
+        }
+        return random.nextBoolean()
+                ? new ClusterBrokerStateRecord(random.nextInt(BROKERS), (byte) random.nextInt(3))
+                : new ClusterRebalanceRecord(random.nextBoolean(), random.nextBoolean());
     }
 
     private Message aclChange() {

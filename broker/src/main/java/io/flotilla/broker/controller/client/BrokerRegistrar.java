@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller.client;
 
+import java.util.List;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.wire.frame.ApiKey;
@@ -25,6 +26,7 @@ public final class BrokerRegistrar {
     private final ControllerChannel controller;
     private final RegisterBrokerRequest request;
     private final CompletableFuture<String> registered = new CompletableFuture<>();
+    private List<RegisterBrokerResponse.Broker> brokers = List.of();
     private int duplicates;
     private String lastProblem;
 
@@ -45,6 +47,11 @@ public final class BrokerRegistrar {
         return registered;
     }
 
+    /** The brokers that the metadata leader named when it accepted the registration; none before. */
+    public List<RegisterBrokerResponse.Broker> brokers() {
+        return brokers;
+    }
+
     private void attempt() {
         controller
                 .<RegisterBrokerResponse>ask(ApiKey.REGISTER_BROKER, request)
@@ -62,6 +69,7 @@ public final class BrokerRegistrar {
         // Says nothing about this broker: the one that leads may not understand the metadata, and others can.
         boolean leaderFailed = error == ErrorCode.UNKNOWN_SERVER_ERROR;
         if (error == ErrorCode.NONE) {
+            brokers = response.brokers();
             registered.complete(response.clusterId());
         } else if (stillAlive || leaderFailed || error.isRetriable()) {
             retry(response.errorMessage());

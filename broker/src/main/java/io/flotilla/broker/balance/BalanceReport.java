@@ -1,0 +1,201 @@
+package io.flotilla.broker.balance;
+
+import io.flotilla.broker.balance.plan.ClusterLoad;
+import io.flotilla.broker.balance.plan.PartitionLoad;
+import io.flotilla.broker.balance.plan.Plan;
+import io.flotilla.broker.balance.plan.Planner;
+import io.flotilla.broker.controller.BalanceChanges;
+import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.wire.message.BrokerState;
+import io.flotilla.wire.message.DescribeBalanceResponse;
+import io.flotilla.wire.message.RebalanceResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Describes one {@link Situation} to an operator. Visits every partition, so use it off the event loops. */
+@NullMarked
+final class BalanceReport {
+    private static final int MAX_LISTED_MOVES = 100_000;
+
+    private final Situation situation;
+    private final MetadataImage image;
+    private final Predicate<String> visible;
+    private final int maxMoves;
+
+    /** What one broker holds. */
+    private static final class Tally {
+        int replicas;
+        int leaders;
+        long bytes;
+        long bytesToMove;
+
+        @Nullable
+        String blocker;
+    }
+
+    /** @param visible whether the operator may learn a topic's name */
+    BalanceReport(Situation situation, Predicate<String> visible, int maxMoves) {
+        this.situation = situation;
+        this.image = situation.image();
+        this.visible = visible;
+        this.maxMoves = Math.max(0, Math.min(maxMoves, MAX_LISTED_MOVES));
+    }
+
+    /** Everything that a rebalance would do. */
+    RebalanceResponse plan(boolean unpin) {
+        Plan plan = Planner.plan(situation.load(unpin), new Planner.Scope(true, Integer.MAX_VALUE, 0));
+        List<RebalanceResponse.Move> moves = new ArrayList<>();
+        plan.moves().stream()
+                .limit(maxMoves)
+                .forEach(move -> moves.add(planned(move.partition(), move.partition().replicas(), move.target(), move.bytes(), move.reason())));
+        plan.transfers().stream().limit(maxMoves - moves.size()).forEach(transfer -> {
+            PartitionLoad partition = transfer.partition();
+            moves.add(planned(partition, ledBy(partition.leader(), partition), ledBy(transfer.to(), partition), 0, transfer.reason()));
+        });
+        int copying = (int) plan.moves().stream().filter(move -> move.copies() > 0).count();
+        return RebalanceResponse.builder()
+                .replicaMoves(copying)
+                .leaderMoves(plan.moves().size() - copying + plan.transfers().size())
+                .bytes(plan.moves().stream().mapToLong(Plan.Move::bytes).sum())
+                .moves(moves)
+                .build();
+    }
+
+    private static List<Integer> ledBy(int leader, PartitionLoad partition) {
+        List<Integer> replicas = new ArrayList<>(List.of(leader));
+        replicas.addAll(Assignment.without(partition.replicas(), replicas));
+        return replicas;
+    }
+
+    private RebalanceResponse.Move planned(
+            PartitionLoad partition, List<Integer> from, List<Integer> to, long bytes, Plan.Reason reason) {
+        return new RebalanceResponse.Move(topic(partition), partition.id().partition(), from, to, bytes, reason.label());
+    }
+
+    /** The brokers and the moves in progress. */
+    DescribeBalanceResponse describe() {
+        ClusterLoad load = situation.load(false);
+        Map<Integer, Tally> tallies = tally(load);
+        List<DescribeBalanceResponse.Move> moves = load.partitions().stream()
+                .filter(partition -> situation.assignment(partition).isReassigning())
+                .map(this::inProgress)
+                .toList();
+        return DescribeBalanceResponse.builder()
+                .metadataLeaderId(situation.view().controller())
+                .automatic(situation.settings().automatic())
+                .rebalancing(image.balance().requested())
+                .brokers(image.brokers().values().stream()
+                        .map(broker -> broker(broker, tallies.getOrDefault(broker.id(), new Tally())))
+                        .toList())
+                .moveCount(moves.size())
+                .moveBytesDone(moves.stream().mapToLong(DescribeBalanceResponse.Move::bytesDone).sum())
+                .moveBytesTotal(moves.stream().mapToLong(DescribeBalanceResponse.Move::bytesTotal).sum())
+                .moves(moves.stream().limit(maxMoves).toList())
+                .build();
+    }
+
+    private Map<Integer, Tally> tally(ClusterLoad load) {
+        Map<PartitionId, List<Integer>> planned = new HashMap<>();
+        Planner.plan(load, new Planner.Scope(false, Integer.MAX_VALUE, BalanceSettings.NEVER))
+                .moves()
+                .forEach(move -> planned.put(move.partition().id(), move.target()));
+        Map<Integer, Tally> tallies = new HashMap<>();
+        for (PartitionLoad partition : load.partitions()) {
+            for (int broker : situation.assignment(partition).replicas()) {
+                Tally tally = tallies.computeIfAbsent(broker, id -> new Tally());
+                tally.replicas++;
+                tally.leaders += partition.leader() == broker ? 1 : 0;
+                tally.bytes += partition.bytes();
+                if (image.balance().isLeaving(broker)) {
+                    long copied = partition.replicas().contains(broker) ? 0 : situation.bytesCopied(partition);
+                    tally.bytesToMove += Math.max(0, partition.bytes() - copied);
+                }
+                if (tally.blocker == null) {
+                    tally.blocker = blocker(broker, partition, planned.getOrDefault(partition.id(), partition.replicas()));
+                }
+            }
+        }
+        return tallies;
+    }
+
+    /** Why a partition holds up a broker's maintenance or decommission; null if it does not. */
+    private @Nullable String blocker(int broker, PartitionLoad partition, List<Integer> planned) {
+        BrokerState state = image.balance().stateOf(broker);
+        if (state != BrokerState.DECOMMISSIONING) {
+            boolean keepsLeading = state == BrokerState.MAINTENANCE
+                    && partition.leader() == broker
+                    && partition.inSync().stream().allMatch(other -> image.balance().stateOf(other) != BrokerState.ACTIVE);
+            return keepsLeading ? name(partition) + " has no in-sync replica on an active broker" : null;
+        }
+        if (!partition.hasLeader()) {
+            return name(partition) + " has no leader; see flotilla partition explain";
+        }
+        if (planned.contains(broker)) {
+            return "no active broker that is alive, has enough free space and is in a suitable rack can take " + name(partition);
+        }
+        return partition.moving() && !situation.isProgressing(partition)
+                ? name(partition) + " is moving to a broker that is down"
+                : null;
+    }
+
+    private DescribeBalanceResponse.Broker broker(BrokerInfo broker, Tally tally) {
+        int id = broker.id();
+        boolean alive = situation.view().isAlive(id);
+        boolean voter = image.metadataVoters().contains(id);
+        boolean lacksSuccessor = voter && image.balance().isLeaving(id) && tally.replicas == 0 && !hasSpareVoter();
+        Usage.Disks disks = alive ? situation.usage().of(id) : null;
+        return DescribeBalanceResponse.Broker.builder()
+                .brokerId(id)
+                .host(broker.host())
+                .port(broker.port())
+                .rack(broker.rack())
+                .state(image.balance().stateOf(id).code())
+                .alive(alive)
+                .metadataVoter(voter)
+                .replicas(tally.replicas)
+                .leaders(tally.leaders)
+                .bytes(disks == null ? tally.bytes : disks.usedBytes())
+                .freeBytes(disks == null ? -1 : disks.freeBytes())
+                .totalBytes(disks == null ? -1 : disks.totalBytes())
+                .shortOfSpace(disks != null && disks.leastFreeBytes() < situation.settings().reserveBytes())
+                .bytesToMove(tally.bytesToMove)
+                .blocker(lacksSuccessor ? "no active broker that is alive can replace it as a metadata voter" : tally.blocker)
+                .build();
+    }
+
+    private boolean hasSpareVoter() {
+        return image.metadataVoters().size() > BalanceChanges.MIN_VOTERS
+                || image.brokers().keySet().stream()
+                        .anyMatch(id -> !image.metadataVoters().contains(id)
+                                && situation.view().isAlive(id)
+                                && image.balance().stateOf(id) == BrokerState.ACTIVE);
+    }
+
+    private DescribeBalanceResponse.Move inProgress(PartitionLoad partition) {
+        Assignment assignment = situation.assignment(partition);
+        return new DescribeBalanceResponse.Move(
+                topic(partition),
+                partition.id().partition(),
+                assignment.adding(),
+                assignment.removing(),
+                situation.bytesCopied(partition),
+                situation.bytesToCopy(partition));
+    }
+
+    private String topic(PartitionLoad partition) {
+        String name = situation.topic(partition).name();
+        return visible.test(name) ? name : "";
+    }
+
+    private String name(PartitionLoad partition) {
+        return topic(partition).isEmpty() ? "a partition" : situation.name(partition);
+    }
+}

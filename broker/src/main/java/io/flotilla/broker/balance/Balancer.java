@@ -1,0 +1,165 @@
+package io.flotilla.broker.balance;
+
+import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.controller.BalanceChanges;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.metadata.BalanceState;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metrics.Counter;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Route;
+import io.flotilla.wire.message.BrokerState;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the planner's moves while this broker leads the cluster metadata. Each round plans from the current state and
+ * remembers nothing, so a new metadata leader simply continues. On the metadata loop.
+ */
+@NullMarked
+public final class Balancer {
+    private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
+
+    /** The time between rounds while there is work; otherwise the check interval applies. */
+    private static final long TICK_MS = 1_000;
+
+    private static final long BUSY_USAGE_AGE_MS = 5_000;
+    /** An idle balancer measures the usage once in so many checks. */
+    private static final int CHECKS_PER_SURVEY = 6;
+
+    private static final CompletableFuture<Void> DONE = CompletableFuture.allOf();
+
+    private final EventLoop loop;
+    private final Observer observer;
+    private final MetadataLeader controller;
+    private final Supplier<@Nullable Replica> metadataLog;
+    private final TransferQueue transfers;
+    private final Counter started;
+    private final PeriodicTask ticks;
+    private long idleMs;
+    private volatile Round last = Round.NONE;
+
+    /** @param metadataLog this broker's replica of the cluster metadata, once it is open */
+    public Balancer(
+            EventLoop loop,
+            Observer observer,
+            MetadataLeader controller,
+            Supplier<@Nullable Replica> metadataLog,
+            TransferQueue transfers,
+            Metrics metrics) {
+        this.loop = loop;
+        this.observer = observer;
+        this.controller = controller;
+        this.metadataLog = metadataLog;
+        this.transfers = transfers;
+        this.ticks = PeriodicTask.everyAsync(loop, TICK_MS, this::tick);
+        this.started = metrics.counter("flotilla_balancer_moves_started", "New assignments that the balancer made");
+        metrics.gauge("flotilla_balancer_moves", "Reassignments in progress; 0 except on the metadata leader")
+                .follow(() -> last.moving() + last.stalled());
+        metrics.gauge("flotilla_balancer_moves_stalled", "Reassignments without a leader or with a new broker down")
+                .follow(() -> last.stalled());
+        metrics.gauge("flotilla_balancer_remaining_bytes", "Bytes that the reassignments in progress still have to copy")
+                .follow(() -> last.bytesLeft());
+    }
+
+    public void start() {
+        ticks.start();
+    }
+
+    public void stop() {
+        ticks.stop();
+        transfers.clear();
+    }
+
+    private CompletableFuture<?> tick() {
+        Replica log = metadataLog.get();
+        observer.update(log != null && log.isLeading());
+        if (log == null || !log.isLeading()) {
+            transfers.clear();
+            last = Round.NONE;
+            return DONE;
+        }
+        MetadataImage image = observer.image();
+        BalanceState state = image.balance();
+        boolean urgent = state.requested()
+                || state.copying()
+                || !last.targets().isEmpty()
+                || state.states().keySet().stream().anyMatch(image.brokers()::containsKey);
+        idleMs += TICK_MS;
+        if ((!urgent && idleMs < observer.settings().checkMs()) || handsOver(log, state)) {
+            return DONE;
+        }
+        idleMs = 0;
+        return round(log, state.requested(), urgent).exceptionally(Balancer::ignoreLostLeadership);
+    }
+
+    /** A broker that is not active gives up the leadership of the metadata too. */
+    private static boolean handsOver(Replica log, BalanceState state) {
+        return state.stateOf(log.leaderId()) != BrokerState.ACTIVE
+                && log.group().handOver(voter -> state.stateOf(voter) == BrokerState.ACTIVE);
+    }
+
+    private CompletableFuture<Void> round(Replica log, boolean requested, boolean urgent) {
+        BalanceSettings settings = observer.settings();
+        boolean enabled = settings.automatic() || requested;
+        boolean balanceReplicas = requested || (enabled && observer.isSteady());
+        int imbalancePercent = requested ? 0 : settings.imbalancePercent();
+        Set<Integer> gone = enabled ? observer.gone() : Set.of();
+        // Returning leaders needs no sizes.
+        CompletableFuture<Usage> usage = urgent || balanceReplicas || !gone.isEmpty()
+                ? observer.usage(urgent ? BUSY_USAGE_AGE_MS : CHECKS_PER_SURVEY * settings.checkMs())
+                : CompletableFuture.completedFuture(Usage.NONE);
+        return observer.compute(usage, gone, situation -> Round.plan(situation, balanceReplicas, imbalancePercent))
+                .thenComposeAsync(round -> carryOut(round, requested), loop)
+                .thenComposeAsync(nothing -> urgent || !gone.isEmpty() ? retire(log, gone) : DONE, loop);
+    }
+
+    private CompletableFuture<Void> carryOut(Round round, boolean requested) {
+        last = round;
+        boolean transferring = transfers.offer(round.plan().transfers());
+        if (!round.targets().isEmpty()) {
+            return run(changes -> changes.start(round.targets()), count -> {
+                started.add(count);
+                LOG.info("The balancer reassigns {} of {} planned partitions ({})", count, round.targets().size(), round.reasons());
+            });
+        }
+        if (round.isBusy() || !(requested || observer.image().balance().copying())) {
+            return DONE;
+        }
+        return run(changes -> changes.rest(requested && transferring, round.stalled() == 0), changed -> {
+            if (changed) {
+                LOG.info("The balancer has nothing left to move");
+            }
+        });
+    }
+
+    private CompletableFuture<Void> retire(Replica log, Set<Integer> gone) {
+        return run(
+                changes -> changes.retireOne(
+                        gone, broker -> log.group().core().configuration().allVoters().contains(broker)),
+                step -> step.ifPresent(LOG::info));
+    }
+
+    private <R> CompletableFuture<Void> run(Function<BalanceChanges, Outcome<R>> command, Consumer<R> committed) {
+        return controller.run(machine -> command.apply(machine.balance())).thenAccept(committed);
+    }
+
+    private static @Nullable Void ignoreLostLeadership(Throwable failure) {
+        if (!(Route.cause(failure) instanceof ApiException)) {
+            throw new CompletionException(failure);
+        }
+        return null;
+    }
+}

@@ -1,0 +1,75 @@
+package io.flotilla.broker.balance;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.metadata.ClusterView;
+import io.flotilla.broker.metadata.MetadataImage;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** Watches the cluster on the metadata leader, and runs computations on its {@link Situation} off the event loops. On one loop. */
+@NullMarked
+public final class Observer {
+    private final ClusterView view;
+    private final Function<MetadataImage, BalanceSettings> settings;
+    private final UsageSurvey survey;
+    private final Clock clock;
+    private final Executor blocking;
+    private final Absences absences = new Absences();
+
+    public Observer(
+            ClusterView view,
+            Function<MetadataImage, BalanceSettings> settings,
+            UsageSurvey survey,
+            Clock clock,
+            Executor blocking) {
+        this.view = view;
+        this.settings = settings;
+        this.survey = survey;
+        this.clock = clock;
+        this.blocking = blocking;
+    }
+
+    MetadataImage image() {
+        return view.image();
+    }
+
+    BalanceSettings settings() {
+        return settings.apply(image());
+    }
+
+    /** Notes which brokers are alive. Call about every second. */
+    void update(boolean leadsMetadata) {
+        if (leadsMetadata) {
+            absences.update(view, clock.nanoTime());
+        } else {
+            absences.clear();
+        }
+    }
+
+    /** The brokers that have been down for {@code replica.rebuild.delay.ms}. */
+    Set<Integer> gone() {
+        return absences.gone(settings().rebuildDelayMs(), clock.nanoTime());
+    }
+
+    /** Whether the brokers have been the same for two checks, so that several that start together get one plan. */
+    boolean isSteady() {
+        return absences.isSteady(2 * settings().checkMs(), clock.nanoTime());
+    }
+
+    CompletableFuture<Usage> usage(long maxAgeMs) {
+        return survey.get(maxAgeMs);
+    }
+
+    /** Runs a computation on a blocking thread, with the image of the moment when the usage is known. */
+    <T> CompletableFuture<T> compute(CompletableFuture<Usage> usage, Set<Integer> gone, Function<Situation, T> computation) {
+        return usage.thenApplyAsync(
+                measured -> {
+                    MetadataImage image = image();
+                    return computation.apply(new Situation(view, image, settings.apply(image), measured, gone));
+                },
+                blocking);
+    }
+}

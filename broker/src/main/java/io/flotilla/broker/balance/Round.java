@@ -1,0 +1,62 @@
+package io.flotilla.broker.balance;
+
+import io.flotilla.broker.balance.plan.ClusterLoad;
+import io.flotilla.broker.balance.plan.PartitionLoad;
+import io.flotilla.broker.balance.plan.Plan;
+import io.flotilla.broker.balance.plan.Plan.Move;
+import io.flotilla.broker.balance.plan.Plan.Reason;
+import io.flotilla.broker.balance.plan.Planner;
+import io.flotilla.broker.controller.BalanceChanges.Target;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the balancer does next.
+ *
+ * @param targets the plan's moves, for the controller
+ * @param moving reassignments that can make progress, whoever started them
+ * @param stalled those that lack a leader or wait for a broker that is down
+ * @param bytesLeft what all of them still have to copy
+ */
+@NullMarked
+record Round(Plan plan, List<Target> targets, int moving, int stalled, long bytesLeft) {
+    static final Round NONE = new Round(new Plan(List.of(), List.of()), List.of(), 0, 0, 0);
+
+    /** Plans as many moves as {@code replica.rebalance.concurrent.moves} leaves room for. */
+    static Round plan(Situation situation, boolean balanceReplicas, int imbalancePercent) {
+        ClusterLoad load = situation.load(false);
+        List<PartitionLoad> pending =
+                load.partitions().stream().filter(PartitionLoad::moving).toList();
+        int moving = (int) pending.stream().filter(situation::isProgressing).count();
+        Plan plan = Planner.plan(
+                load, new Planner.Scope(balanceReplicas, situation.settings().maxMoves() - moving, imbalancePercent));
+        List<Target> targets = plan.moves().stream()
+                .map(move -> new Target(
+                        move.partition().id(),
+                        situation.assignment(move.partition()).offset(),
+                        move.target(),
+                        move.reason() == Reason.DECOMMISSION || move.reason() == Reason.BROKER_GONE))
+                .toList();
+        long bytesLeft = pending.stream()
+                .mapToLong(partition -> situation.bytesToCopy(partition) - situation.bytesCopied(partition))
+                .sum();
+        return new Round(plan, targets, moving, pending.size() - moving, bytesLeft);
+    }
+
+    /** Whether moves are in progress or about to start. */
+    boolean isBusy() {
+        return moving > 0 || !targets.isEmpty();
+    }
+
+    /** How many moves the plan has for each reason, for the log. */
+    String reasons() {
+        Map<Reason, Long> counts = plan.moves().stream()
+                .collect(Collectors.groupingBy(Move::reason, () -> new EnumMap<>(Reason.class), Collectors.counting()));
+        return counts.entrySet().stream()
+                .map(count -> count.getKey().label() + ": " + count.getValue())
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,106 @@
+package io.flotilla.broker.balance;
+
+import io.flotilla.broker.balance.plan.BrokerLoad;
+import io.flotilla.broker.balance.plan.ClusterLoad;
+import io.flotilla.broker.balance.plan.PartitionLoad;
+import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.ClusterView;
+import io.flotilla.broker.metadata.ClusterView.PartitionView;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Metadata, leaders and usage put together. The methods visit every partition, so call them off the event loops.
+ *
+ * @param gone the brokers whose replicas are to be rebuilt
+ */
+@NullMarked
+record Situation(ClusterView view, MetadataImage image, BalanceSettings settings, Usage usage, Set<Integer> gone) {
+    /** The planner's input; with {@code unpin}, as if no partition were pinned. */
+    ClusterLoad load(boolean unpin) {
+        List<PartitionLoad> partitions = new ArrayList<>();
+        Map<Integer, Long> targetBytes = new HashMap<>();
+        for (TopicInfo topic : image.topics()) {
+            for (int index = 0; index < topic.partitions(); index++) {
+                PartitionLoad partition = partition(topic, index, unpin);
+                partitions.add(partition);
+                partition.replicas().forEach(broker -> targetBytes.merge(broker, partition.bytes(), Long::sum));
+            }
+        }
+        List<BrokerLoad> brokers = image.brokers().values().stream()
+                .map(broker -> broker(broker, targetBytes.getOrDefault(broker.id(), 0L)))
+                .toList();
+        return new ClusterLoad(brokers, partitions);
+    }
+
+    private PartitionLoad partition(TopicInfo topic, int index, boolean unpin) {
+        Assignment assignment = topic.assignments().get(index);
+        PartitionView now = view.partition(topic, index);
+        Usage.Partition measured = usage.of(topic.name(), index);
+        return new PartitionLoad(
+                new PartitionId(topic.id(), index),
+                assignment.target(),
+                now.leader(),
+                now.inSync(),
+                assignment.isPending(),
+                !unpin && image.balance().isPinned(topic.id(), index),
+                measured.bytes(),
+                (long) measured.bytesPerSecond());
+    }
+
+    /** Counts the space as it will be with the target assignments, so that moves since the survey do not mislead the planner. */
+    private BrokerLoad broker(BrokerInfo broker, long targetBytes) {
+        Usage.Disks disks = view.isAlive(broker.id()) ? usage.of(broker.id()) : null;
+        long reserve = disks == null ? 0 : Math.min(settings.reserveBytes(), disks.totalBytes() / disks.directories());
+        return new BrokerLoad(
+                broker.id(),
+                Objects.requireNonNullElse(broker.rack(), ""),
+                image.balance().stateOf(broker.id()),
+                gone.contains(broker.id()),
+                disks == null ? 0 : disks.freeBytes() - disks.directories() * reserve + disks.usedBytes() - targetBytes,
+                disks == null ? 0 : disks.totalBytes());
+    }
+
+    /** The topic of a partition of the {@link #load}. */
+    TopicInfo topic(PartitionLoad partition) {
+        return Objects.requireNonNull(image.topic(partition.id().topicId()));
+    }
+
+    Assignment assignment(PartitionLoad partition) {
+        return topic(partition).assignments().get(partition.id().partition());
+    }
+
+    /** A partition as people name it, {@code topic-N}. */
+    String name(PartitionLoad partition) {
+        return topic(partition).name() + "-" + partition.id().partition();
+    }
+
+    /** Whether a partition is moving and can make progress: it has a leader, and its new brokers are alive. */
+    boolean isProgressing(PartitionLoad partition) {
+        return partition.moving()
+                && partition.hasLeader()
+                && assignment(partition).adding().stream().allMatch(view::isAlive);
+    }
+
+    /** What a moving partition's new brokers have to copy in all. */
+    long bytesToCopy(PartitionLoad partition) {
+        return assignment(partition).adding().size() * partition.bytes();
+    }
+
+    /** What they have copied. */
+    long bytesCopied(PartitionLoad partition) {
+        String topic = topic(partition).name();
+        return assignment(partition).adding().stream()
+                .mapToLong(broker -> usage.bytesOn(broker, topic, partition.id().partition()))
+                .sum();
+    }
+}
