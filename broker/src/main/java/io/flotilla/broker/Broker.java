@@ -20,13 +20,10 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
-import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -72,7 +69,8 @@ public final class Broker {
         this.components = new Components(components(controller, authentication, http), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
         this.addresses = new PeerAddresses(config, parts.peers(), parts.metadata(), parts.incarnation());
-        this.registration = new Registration(config, parts, addresses, why -> giveUp("The cluster refused its registration: " + why));
+        this.registration = new Registration(
+                config, parts, addresses, why -> giveUp("The cluster refused its registration: " + why));
         this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
         parts.install(components);

@@ -1,10 +1,10 @@
 package io.flotilla.broker;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.wire.frame.HostPort;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.RegisterBrokerResponse;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -57,20 +57,20 @@ final class Registration {
                 .configuredClusterId(config.get(BrokerProperties.CLUSTER_ID))
                 .build();
         BrokerRegistrar registrar = new BrokerRegistrar(parts.metadataLoop(), parts.controller(), request);
-        return registrar
-                .register()
-                .whenComplete((clusterId, failure) -> {
-                    asking = false;
-                    addresses.introduce(registrar.brokers());
-                    if (failure != null) {
-                        onRefusal.accept(failure.getMessage());
-                    }
-                });
+        return registrar.register().whenComplete((clusterId, failure) -> {
+            asking = false;
+            addresses.introduce(registrar.brokers());
+            if (failure != null) {
+                onRefusal.accept(failure.getMessage());
+            }
+        });
     }
 
     /** Asks again if the cluster knows something else, or may. To be called now and then once it has answered. */
     void look() {
-        if (!asking && (!isAsItIs() || mayBeForgotten(parts.metadataReplica()))) {
+        // A decommissioned broker may never receive the record that unregisters it; the refusal tells it.
+        boolean isLeaving = parts.metadata().image().balance().isLeaving(config.nodeId());
+        if (!asking && (isLeaving || !isAsItIs() || mayBeForgotten(parts.metadataReplica()))) {
             ask();
         }
     }

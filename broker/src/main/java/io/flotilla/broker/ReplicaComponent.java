@@ -1,12 +1,12 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.api.internal.DescribeReplicasHandler;
 import io.flotilla.broker.api.internal.ForceReplicaHandler;
 import io.flotilla.broker.api.internal.RangeChecksumHandler;
 import io.flotilla.broker.api.internal.ReadCommittedHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BalanceProperties;
+import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -66,7 +66,9 @@ final class ReplicaComponent implements Component {
     private long copyRate(MetadataImage image) {
         ConfigLayers layers = parts.layers(image);
         long rate = layers.value(BalanceProperties.LEADER_THROTTLED_RATE);
-        return image.balance().copying() ? Math.min(rate, layers.value(BalanceProperties.REBALANCE_THROTTLED_RATE)) : rate;
+        return image.balance().copying()
+                ? Math.min(rate, layers.value(BalanceProperties.REBALANCE_THROTTLED_RATE))
+                : rate;
     }
 
     @Override

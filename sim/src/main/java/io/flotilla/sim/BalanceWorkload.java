@@ -36,7 +36,8 @@ final class BalanceWorkload implements Workload {
 
     @Override
     public void start() {
-        cluster.all().forEach(broker -> broker.onDecommission(() -> isDecommissioned(broker.id()), () -> rejoin(broker)));
+        cluster.all()
+                .forEach(broker -> broker.onDecommission(() -> isDecommissioned(broker.id()), () -> rejoin(broker)));
     }
 
     private void rejoin(SimBroker broker) {
@@ -111,7 +112,8 @@ final class BalanceWorkload implements Workload {
 
     private void plan() {
         client.call(anyBroker(), new RebalanceRequest(true, false, 10), RebalanceResponse.class, TIMEOUT_MS, plan -> {
-            boolean empty = plan != null && plan.errorCode() == 0 && plan.moves().isEmpty();
+            boolean empty =
+                    plan != null && plan.errorCode() == 0 && plan.moves().isEmpty();
             report(empty ? null : "the balancer still has moves: " + plan);
         });
     }

@@ -1,6 +1,5 @@
 package io.flotilla.sim;
 
-import java.util.function.BooleanSupplier;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.BrokerTestHooks;
 import io.flotilla.broker.StartException;
@@ -8,6 +7,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Rules;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** A machine with a disk, and the broker that runs on it, most of the time. */
 final class SimBroker {

@@ -86,8 +86,8 @@ final class Simulation {
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
         this.balance = new BalanceWorkload(newClient("balance"), cluster);
-        this.faults =
-                new FaultDriver(world, network, cluster, admin, balance, allowedFaults(), cachesWrites, variant.mostDrift());
+        this.faults = new FaultDriver(
+                world, network, cluster, admin, balance, allowedFaults(), cachesWrites, variant.mostDrift());
     }
 
     private List<Fault> allowedFaults() {

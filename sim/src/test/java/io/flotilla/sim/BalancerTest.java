@@ -104,7 +104,8 @@ class BalancerTest {
         contact = 4;
 
         set(broker, MAINTENANCE);
-        cluster.runUntil(() -> cluster.broker(broker).broker().replicas().all().stream().noneMatch(Replica::isLeading));
+        cluster.runUntil(
+                () -> cluster.broker(broker).broker().replicas().all().stream().noneMatch(Replica::isLeading));
         create("later", 8);
         assertThat(image().topic("later").replicas()).noneMatch(replicas -> replicas.get(0) == broker);
         List<List<Integer>> before = image().topic("orders").replicas();
@@ -154,14 +155,16 @@ class BalancerTest {
             assertThat(set(id, DECOMMISSIONING).errorMessage()).isNull();
             cluster.broker(id).onDecommission(() -> true, () -> {});
         }
-        cluster.runUntil(() -> IntStream.rangeClosed(1, 3).noneMatch(id -> cluster.broker(id).isRunning()));
+        cluster.runUntil(() ->
+                IntStream.rangeClosed(1, 3).noneMatch(id -> cluster.broker(id).isRunning()));
         assertThat(image().brokers()).containsOnlyKeys(4, 5, 6);
         assertThat(image().metadataVoters()).containsExactly(4, 5, 6);
 
         // Their properties still name only the first voters.
         IntStream.rangeClosed(4, 6).forEach(id -> cluster.broker(id).losePower());
         IntStream.rangeClosed(4, 6).forEach(id -> cluster.broker(id).start());
-        cluster.runUntil(() -> IntStream.rangeClosed(4, 6).allMatch(id -> cluster.broker(id).isReady()));
+        cluster.runUntil(() ->
+                IntStream.rangeClosed(4, 6).allMatch(id -> cluster.broker(id).isReady()));
 
         boolean leads = cluster.broker(4).broker().replicas().metadata().isLeading();
         SimBroker added = cluster.add(leads ? "5@10.0.0.5:9092" : "4@10.0.0.4:9092");
@@ -187,7 +190,11 @@ class BalancerTest {
     }
 
     private void create(String topic, int partitions) {
-        create(CreateTopicsRequest.Topic.builder().name(topic).numPartitions(partitions).replicationFactor((short) 3).build());
+        create(CreateTopicsRequest.Topic.builder()
+                .name(topic)
+                .numPartitions(partitions)
+                .replicationFactor((short) 3)
+                .build());
     }
 
     private void createOn(String topic, List<Integer> replicas) {
@@ -200,9 +207,13 @@ class BalancerTest {
     }
 
     private void create(CreateTopicsRequest.Topic topic) {
-        CreateTopicsRequest request = CreateTopicsRequest.builder().topics(List.of(topic)).timeoutMs(5_000).build();
-        assertThat(cluster.await(cluster.call(contact, request, 7, CreateTopicsResponse.class, r -> r.topics().get(0).errorCode())))
-                .isZero();
+        CreateTopicsRequest request = CreateTopicsRequest.builder()
+                .topics(List.of(topic))
+                .timeoutMs(5_000)
+                .build();
+        CreateTopicsResponse response =
+                cluster.await(cluster.call(contact, request, 7, CreateTopicsResponse.class, r -> r));
+        assertThat(response.topics().get(0).errorCode()).isZero();
         cluster.runUntil(() -> image().topic(topic.name()) != null);
     }
 
@@ -212,10 +223,12 @@ class BalancerTest {
     }
 
     private DescribeBalanceResponse describe() {
-        return cluster.await(cluster.call(contact, new DescribeBalanceRequest(10), 0, DescribeBalanceResponse.class, response -> response));
+        return cluster.await(cluster.call(
+                contact, new DescribeBalanceRequest(10), 0, DescribeBalanceResponse.class, response -> response));
     }
 
     private RebalanceResponse rebalance(boolean dryRun, boolean unpin) {
-        return cluster.await(cluster.call(contact, new RebalanceRequest(dryRun, unpin, 10), 0, RebalanceResponse.class, response -> response));
+        return cluster.await(cluster.call(
+                contact, new RebalanceRequest(dryRun, unpin, 10), 0, RebalanceResponse.class, response -> response));
     }
 }

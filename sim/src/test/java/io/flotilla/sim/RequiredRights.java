@@ -11,9 +11,6 @@ import static io.flotilla.broker.security.acl.Operation.IDEMPOTENT_WRITE;
 import static io.flotilla.broker.security.acl.Operation.READ;
 import static io.flotilla.broker.security.acl.Operation.WRITE;
 
-import io.flotilla.wire.message.RebalanceRequest;
-import io.flotilla.wire.message.DescribeBalanceRequest;
-import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.sim.AclCluster.Right;
@@ -36,6 +33,7 @@ import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
+import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
@@ -66,7 +64,9 @@ import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetForLeaderEpochRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
+import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
@@ -622,9 +622,19 @@ final class RequiredRights {
                         "UpdateFeatures",
                         (topic, version) -> UpdateFeaturesRequest.builder().build(),
                         cluster(ALTER)),
-                row("SetBrokerState", (topic, version) -> SetBrokerStateRequest.builder().build(), cluster(ALTER)),
-                row("DescribeBalance", (topic, version) -> DescribeBalanceRequest.builder().build(), cluster(DESCRIBE)),
-                row("Rebalance", (topic, version) -> RebalanceRequest.builder().dryRun(true).build(), cluster(ALTER)),
+                row(
+                        "SetBrokerState",
+                        (topic, version) -> SetBrokerStateRequest.builder().build(),
+                        cluster(ALTER)),
+                row(
+                        "DescribeBalance",
+                        (topic, version) -> DescribeBalanceRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "Rebalance",
+                        (topic, version) ->
+                                RebalanceRequest.builder().dryRun(true).build(),
+                        cluster(ALTER)),
                 row(
                         "ForceReplica",
                         (topic, version) -> ForceReplicaRequest.builder().build(),

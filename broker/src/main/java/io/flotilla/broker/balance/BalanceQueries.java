@@ -37,13 +37,15 @@ public final class BalanceQueries {
     }
 
     /** @param visible whether the caller may learn a topic's name */
-    public CompletableFuture<DescribeBalanceResponse> describe(DescribeBalanceRequest request, Predicate<String> visible) {
+    public CompletableFuture<DescribeBalanceResponse> describe(
+            DescribeBalanceRequest request, Predicate<String> visible) {
         return compute(false, situation -> new BalanceReport(situation, visible, request.maxMoves()).describe());
     }
 
     /** Plans a rebalance, and starts it unless the request is a dry run. */
     public CompletableFuture<RebalanceResponse> rebalance(RebalanceRequest request, Predicate<String> visible) {
-        return compute(true, situation -> new BalanceReport(situation, visible, request.maxMoves()).plan(request.unpin()))
+        return compute(true, situation -> new BalanceReport(situation, visible, request.maxMoves())
+                        .plan(request.unpin()))
                 .thenCompose(planned -> controller.run(
                         machine -> machine.balance().requestRebalance(request.dryRun(), request.unpin(), planned)));
     }

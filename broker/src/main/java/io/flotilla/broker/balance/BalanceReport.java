@@ -55,12 +55,19 @@ final class BalanceReport {
         List<RebalanceResponse.Move> moves = new ArrayList<>();
         plan.moves().stream()
                 .limit(maxMoves)
-                .forEach(move -> moves.add(planned(move.partition(), move.partition().replicas(), move.target(), move.bytes(), move.reason())));
+                .forEach(move -> moves.add(planned(
+                        move.partition(), move.partition().replicas(), move.target(), move.bytes(), move.reason())));
         plan.transfers().stream().limit(maxMoves - moves.size()).forEach(transfer -> {
             PartitionLoad partition = transfer.partition();
-            moves.add(planned(partition, ledBy(partition.leader(), partition), ledBy(transfer.to(), partition), 0, transfer.reason()));
+            moves.add(planned(
+                    partition,
+                    ledBy(partition.leader(), partition),
+                    ledBy(transfer.to(), partition),
+                    0,
+                    transfer.reason()));
         });
-        int copying = (int) plan.moves().stream().filter(move -> move.copies() > 0).count();
+        int copying =
+                (int) plan.moves().stream().filter(move -> move.copies() > 0).count();
         return RebalanceResponse.builder()
                 .replicaMoves(copying)
                 .leaderMoves(plan.moves().size() - copying + plan.transfers().size())
@@ -77,7 +84,8 @@ final class BalanceReport {
 
     private RebalanceResponse.Move planned(
             PartitionLoad partition, List<Integer> from, List<Integer> to, long bytes, Plan.Reason reason) {
-        return new RebalanceResponse.Move(topic(partition), partition.id().partition(), from, to, bytes, reason.label());
+        return new RebalanceResponse.Move(
+                topic(partition), partition.id().partition(), from, to, bytes, reason.label());
     }
 
     /** The brokers and the moves in progress. */
@@ -96,8 +104,12 @@ final class BalanceReport {
                         .map(broker -> broker(broker, tallies.getOrDefault(broker.id(), new Tally())))
                         .toList())
                 .moveCount(moves.size())
-                .moveBytesDone(moves.stream().mapToLong(DescribeBalanceResponse.Move::bytesDone).sum())
-                .moveBytesTotal(moves.stream().mapToLong(DescribeBalanceResponse.Move::bytesTotal).sum())
+                .moveBytesDone(moves.stream()
+                        .mapToLong(DescribeBalanceResponse.Move::bytesDone)
+                        .sum())
+                .moveBytesTotal(moves.stream()
+                        .mapToLong(DescribeBalanceResponse.Move::bytesTotal)
+                        .sum())
                 .moves(moves.stream().limit(maxMoves).toList())
                 .build();
     }
@@ -119,7 +131,8 @@ final class BalanceReport {
                     tally.bytesToMove += Math.max(0, partition.bytes() - copied);
                 }
                 if (tally.blocker == null) {
-                    tally.blocker = blocker(broker, partition, planned.getOrDefault(partition.id(), partition.replicas()));
+                    tally.blocker =
+                            blocker(broker, partition, planned.getOrDefault(partition.id(), partition.replicas()));
                 }
             }
         }
@@ -132,14 +145,16 @@ final class BalanceReport {
         if (state != BrokerState.DECOMMISSIONING) {
             boolean keepsLeading = state == BrokerState.MAINTENANCE
                     && partition.leader() == broker
-                    && partition.inSync().stream().allMatch(other -> image.balance().stateOf(other) != BrokerState.ACTIVE);
+                    && partition.inSync().stream()
+                            .allMatch(other -> image.balance().stateOf(other) != BrokerState.ACTIVE);
             return keepsLeading ? name(partition) + " has no in-sync replica on an active broker" : null;
         }
         if (!partition.hasLeader()) {
             return name(partition) + " has no leader; see flotilla partition explain";
         }
         if (planned.contains(broker)) {
-            return "no active broker that is alive, has enough free space and is in a suitable rack can take " + name(partition);
+            return "no active broker that is alive, has enough free space and is in a suitable rack can take "
+                    + name(partition);
         }
         return partition.moving() && !situation.isProgressing(partition)
                 ? name(partition) + " is moving to a broker that is down"
@@ -165,9 +180,13 @@ final class BalanceReport {
                 .bytes(disks == null ? tally.bytes : disks.usedBytes())
                 .freeBytes(disks == null ? -1 : disks.freeBytes())
                 .totalBytes(disks == null ? -1 : disks.totalBytes())
-                .shortOfSpace(disks != null && disks.leastFreeBytes() < situation.settings().reserveBytes())
+                .shortOfSpace(disks != null
+                        && disks.leastFreeBytes() < situation.settings().reserveBytes())
                 .bytesToMove(tally.bytesToMove)
-                .blocker(lacksSuccessor ? "no active broker that is alive can replace it as a metadata voter" : tally.blocker)
+                .blocker(
+                        lacksSuccessor
+                                ? "no active broker that is alive can replace it as a metadata voter"
+                                : tally.blocker)
                 .build();
     }
 

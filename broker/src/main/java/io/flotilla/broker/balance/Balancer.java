@@ -70,7 +70,9 @@ public final class Balancer {
                 .follow(() -> last.moving() + last.stalled());
         metrics.gauge("flotilla_balancer_moves_stalled", "Reassignments without a leader or with a new broker down")
                 .follow(() -> last.stalled());
-        metrics.gauge("flotilla_balancer_remaining_bytes", "Bytes that the reassignments in progress still have to copy")
+        metrics.gauge(
+                        "flotilla_balancer_remaining_bytes",
+                        "Bytes that the reassignments in progress still have to copy")
                 .follow(() -> last.bytesLeft());
     }
 
@@ -132,7 +134,11 @@ public final class Balancer {
         if (!round.targets().isEmpty()) {
             return run(changes -> changes.start(round.targets()), count -> {
                 started.add(count);
-                LOG.info("The balancer reassigns {} of {} planned partitions ({})", count, round.targets().size(), round.reasons());
+                LOG.info(
+                        "The balancer reassigns {} of {} planned partitions ({})",
+                        count,
+                        round.targets().size(),
+                        round.reasons());
             });
         }
         if (round.isBusy() || !(requested || observer.image().balance().copying())) {
@@ -148,7 +154,8 @@ public final class Balancer {
     private CompletableFuture<Void> retire(Replica log, Set<Integer> gone) {
         return run(
                 changes -> changes.retireOne(
-                        gone, broker -> log.group().core().configuration().allVoters().contains(broker)),
+                        gone,
+                        broker -> log.group().core().configuration().allVoters().contains(broker)),
                 step -> step.ifPresent(LOG::info));
     }
 

@@ -64,7 +64,8 @@ public final class Observer {
     }
 
     /** Runs a computation on a blocking thread, with the image of the moment when the usage is known. */
-    <T> CompletableFuture<T> compute(CompletableFuture<Usage> usage, Set<Integer> gone, Function<Situation, T> computation) {
+    <T> CompletableFuture<T> compute(
+            CompletableFuture<Usage> usage, Set<Integer> gone, Function<Situation, T> computation) {
         return usage.thenApplyAsync(
                 measured -> {
                     MetadataImage image = image();

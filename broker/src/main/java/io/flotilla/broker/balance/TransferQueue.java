@@ -73,7 +73,8 @@ public final class TransferQueue {
             succeeded++;
             transferred.increment();
         } else {
-            LOG.debug("{} stays with broker {}: {}", ended.id(), ended.partition().leader(), result);
+            LOG.debug(
+                    "{} stays with broker {}: {}", ended.id(), ended.partition().leader(), result);
         }
         loop.schedule(this::next, PAUSE_MS);
     }

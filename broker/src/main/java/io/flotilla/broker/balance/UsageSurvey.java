@@ -64,8 +64,8 @@ public final class UsageSurvey {
         for (int broker : brokers) {
             calls.add(ask.apply(broker).thenAcceptAsync(answer -> answers.put(broker, answer), loop));
         }
-        CompletableFuture<Boolean> ended = CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
-                .handle((all, failure) -> true);
+        CompletableFuture<Boolean> ended =
+                CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).handle((all, failure) -> true);
         loop.schedule(() -> ended.complete(false), TIMEOUT_MS);
         return ended.thenApplyAsync(inTime -> new TreeMap<>(answers), loop);
     }

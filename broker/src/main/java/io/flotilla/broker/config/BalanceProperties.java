@@ -29,15 +29,17 @@ public final class BalanceProperties {
 
     public static final Property<Boolean> AUTO_REPLICA_REBALANCE = Property.bool("auto.replica.rebalance.enable")
             .changeable()
-            .doc("Whether the balancer moves replicas by itself: to new brokers, off full disks and away from brokers that are"
-                    + " gone. If not set, true in a new cluster and false in one that a release without the balancer founded.");
+            .doc(
+                    "Whether the balancer moves replicas by itself: to new brokers, off full disks and away from brokers that are"
+                            + " gone. If not set, true in a new cluster and false in one that a release without the balancer founded.");
 
     public static final Property<Long> REBUILD_DELAY_MS = Property.longInteger("replica.rebuild.delay.ms")
             .range(1_000, Long.MAX_VALUE)
             .byDefault("900000")
             .changeable()
-            .doc("How long a broker must be down before the balancer rebuilds its replicas elsewhere, in milliseconds. Does"
-                    + " not apply to a broker in maintenance.");
+            .doc(
+                    "How long a broker must be down before the balancer rebuilds its replicas elsewhere, in milliseconds. Does"
+                            + " not apply to a broker in maintenance.");
 
     public static final Property<Integer> REBALANCE_MOVES = Property.integer("replica.rebalance.concurrent.moves")
             .range(1, 1_000)
@@ -45,12 +47,14 @@ public final class BalanceProperties {
             .changeable()
             .doc("The balancer starts moves only while fewer partitions than this are moving in the whole cluster.");
 
-    public static final Property<Long> REBALANCE_THROTTLED_RATE = Property.longInteger("replica.rebalance.throttled.rate")
+    public static final Property<Long> REBALANCE_THROTTLED_RATE = Property.longInteger(
+                    "replica.rebalance.throttled.rate")
             .range(1, Long.MAX_VALUE)
             .byDefault("67108864")
             .changeable()
-            .doc("Bytes per second that this broker sends to new replicas while moves of the balancer are in progress. A lower"
-                    + " `leader.replication.throttled.rate` applies too.");
+            .doc(
+                    "Bytes per second that this broker sends to new replicas while moves of the balancer are in progress. A lower"
+                            + " `leader.replication.throttled.rate` applies too.");
 
     public static final Property<Integer> CONCURRENT_MOVES = Property.integer("reassignment.concurrent.partitions")
             .range(1, 10_000)

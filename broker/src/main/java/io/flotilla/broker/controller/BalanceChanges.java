@@ -99,7 +99,8 @@ public final class BalanceChanges {
 
     /** Notes that the requested rebalance is complete, that no move is left, or both; responds whether that is news. */
     public Outcome<Boolean> rest(boolean endsRequest, boolean endsCopying) {
-        List<MachineRecord> records = progress(state.balance.requested() && !endsRequest, state.balance.copying() && !endsCopying);
+        List<MachineRecord> records =
+                progress(state.balance.requested() && !endsRequest, state.balance.copying() && !endsCopying);
         return new Outcome<>(records, !records.isEmpty());
     }
 

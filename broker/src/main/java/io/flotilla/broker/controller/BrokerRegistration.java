@@ -105,7 +105,11 @@ final class BrokerRegistration {
                 .including(request.brokerId(), support)
                 .automatic());
         return new Outcome<>(
-                records, RegisterBrokerResponse.builder().clusterId(clusterId).brokers(addresses()).build());
+                records,
+                RegisterBrokerResponse.builder()
+                        .clusterId(clusterId)
+                        .brokers(addresses())
+                        .build());
     }
 
     private List<RegisterBrokerResponse.Broker> addresses() {

@@ -7,9 +7,9 @@ import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.ClusterBrokerStateRecord;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.wire.message.SetBrokerStateResponse;
 import java.util.Collection;
@@ -56,7 +56,10 @@ final class BrokerStates {
             throw new Refusal(
                     ErrorCode.INVALID_REQUEST,
                     "The state of broker %d is %s, not %s"
-                            .formatted(broker, current.label(), parse(request.expectedState()).label()));
+                            .formatted(
+                                    broker,
+                                    current.label(),
+                                    parse(request.expectedState()).label()));
         }
         if (wanted == BrokerState.DECOMMISSIONING) {
             checkRemaining(broker);

@@ -57,7 +57,9 @@ final class PartitionPlanner {
                             .formatted(
                                     replicationFactor,
                                     placement.brokers(),
-                                    placement.brokers() < state.brokers.size() ? ", without those being decommissioned" : ""));
+                                    placement.brokers() < state.brokers.size()
+                                            ? ", without those being decommissioned"
+                                            : ""));
         }
         planned += partitions;
         return placement.place(existing, partitions, replicationFactor);

@@ -29,7 +29,8 @@ final class Pins {
     /** Returns the records that remove all pins. */
     static List<MachineRecord> unpinAll(MetadataState state) {
         return state.balance.pins().entrySet().stream()
-                .map(pins -> RecordType.encode(new ClusterPinRecord(pins.getKey(), List.copyOf(pins.getValue()), false)))
+                .map(pins ->
+                        RecordType.encode(new ClusterPinRecord(pins.getKey(), List.copyOf(pins.getValue()), false)))
                 .toList();
     }
 }

@@ -73,11 +73,18 @@ final class Reassignments {
                 move(topic, index, now, asked.replicas(), mayResize);
             }
             // Also after a cancellation, or the balancer would start its move again.
-            records.addAll(Pins.pin(state, topic.id(), index, 1));
+            if (asked.replicas() == null || !onlyResizes(now.target(), asked.replicas())) {
+                records.addAll(Pins.pin(state, topic.id(), index, 1));
+            }
             return new AlterPartitionReassignmentsResponse.Partition(index, ErrorCode.NONE.code(), null);
         } catch (Refusal refusal) {
             return new AlterPartitionReassignmentsResponse.Partition(index, refusal.code(), refusal.getMessage());
         }
+    }
+
+    /** Adding or removing replicas is how tools change the replication factor; it does not choose a placement. */
+    private static boolean onlyResizes(List<Integer> before, List<Integer> after) {
+        return before.containsAll(after) != after.containsAll(before);
     }
 
     private TopicInfo find(String name, int partition) {

@@ -1,22 +1,22 @@
 package io.flotilla.broker.metadata;
 
-import io.flotilla.wire.message.ClusterRebalanceRecord;
-import io.flotilla.wire.message.ClusterPinRecord;
-import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
+import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterDeletedTopicRecord;
 import io.flotilla.wire.message.ClusterDisksStateRecord;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
+import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
+import io.flotilla.wire.message.ClusterRebalanceRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;

@@ -1,21 +1,21 @@
 package io.flotilla.broker.metadata;
 
-import io.flotilla.wire.message.ClusterRebalanceRecord;
-import io.flotilla.wire.message.ClusterPinRecord;
-import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
+import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterDeletedTopicRecord;
 import io.flotilla.wire.message.ClusterDisksStateRecord;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
+import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
+import io.flotilla.wire.message.ClusterRebalanceRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;
@@ -93,7 +93,11 @@ public enum RecordType {
             ClusterScramRemovalRecord.HIGHEST_VERSION,
             ClusterScramRemovalRecord::read),
     SCRAM_KEY(37, ClusterScramKeyRecord.class, ClusterScramKeyRecord.HIGHEST_VERSION, ClusterScramKeyRecord::read),
-    BROKER_STATE(50, ClusterBrokerStateRecord.class, ClusterBrokerStateRecord.HIGHEST_VERSION, ClusterBrokerStateRecord::read),
+    BROKER_STATE(
+            50,
+            ClusterBrokerStateRecord.class,
+            ClusterBrokerStateRecord.HIGHEST_VERSION,
+            ClusterBrokerStateRecord::read),
     PIN(51, ClusterPinRecord.class, ClusterPinRecord.HIGHEST_VERSION, ClusterPinRecord::read),
     REBALANCE(52, ClusterRebalanceRecord.class, ClusterRebalanceRecord.HIGHEST_VERSION, ClusterRebalanceRecord::read),
     QUOTA(40, ClusterQuotaRecord.class, ClusterQuotaRecord.HIGHEST_VERSION, ClusterQuotaRecord::read);

@@ -1,8 +1,5 @@
 package io.flotilla.broker.metadata;
 
-import io.flotilla.wire.message.ClusterRebalanceRecord;
-import io.flotilla.wire.message.ClusterPinRecord;
-import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.QuotaTable;
@@ -14,10 +11,13 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
+import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
+import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
+import io.flotilla.wire.message.ClusterRebalanceRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;

@@ -1,15 +1,13 @@
 package io.flotilla.broker.api.balance;
 
+import io.flotilla.broker.balance.BalanceQueries;
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
-import java.util.List;
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.balance.BalanceQueries;
-import io.flotilla.broker.request.Handler;
 import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.DescribeBalanceResponse;
 import java.util.concurrent.CompletableFuture;
@@ -49,11 +47,16 @@ public final class DescribeBalanceHandler implements Handler<DescribeBalanceRequ
 
     @Override
     public CompletableFuture<DescribeBalanceResponse> handle(RequestContext context, DescribeBalanceRequest request) {
-        return queries.describe(request, topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+        return queries.describe(
+                request, topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic));
     }
 
     @Override
-    public DescribeBalanceResponse error(RequestContext context, DescribeBalanceRequest request, ErrorCode error, String message) {
-        return DescribeBalanceResponse.builder().errorCode(error.code()).errorMessage(message).build();
+    public DescribeBalanceResponse error(
+            RequestContext context, DescribeBalanceRequest request, ErrorCode error, String message) {
+        return DescribeBalanceResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
     }
 }

@@ -82,7 +82,8 @@ final class Repairs {
     private void freeSpace(int from) {
         List<Integer> largestFirst = hostedBy(from).stream()
                 .filter(partition -> layout.size(partition) > 0
-                        && layout.partition(partition).mayLeave(layout.broker(from).id()))
+                        && layout.partition(partition)
+                                .mayLeave(layout.broker(from).id()))
                 .sorted(Comparator.comparingLong(partition -> -layout.size(partition)))
                 .toList();
         for (int partition : largestFirst) {

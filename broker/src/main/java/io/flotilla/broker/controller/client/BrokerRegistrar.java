@@ -1,12 +1,12 @@
 package io.flotilla.broker.controller.client;
 
-import java.util.List;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RegisterBrokerResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;

@@ -32,9 +32,17 @@ final class Clusters {
     }
 
     /** A healthy partition that its preferred replica leads. */
-    static PartitionLoad partition(int topic, int number, List<Integer> replicas, long bytes, long rate, boolean pinned) {
+    static PartitionLoad partition(
+            int topic, int number, List<Integer> replicas, long bytes, long rate, boolean pinned) {
         return new PartitionLoad(
-                new PartitionId(new UUID(1, topic), number), replicas, replicas.get(0), replicas, false, pinned, bytes, rate);
+                new PartitionId(new UUID(1, topic), number),
+                replicas,
+                replicas.get(0),
+                replicas,
+                false,
+                pinned,
+                bytes,
+                rate);
     }
 
     /** One topic with three replicas, in turn on the first {@code brokers} brokers. */
@@ -63,7 +71,8 @@ final class Clusters {
             int used = random.nextInt(3, count + 1);
             long maxBytes = GIB << random.nextInt(5) >> random.nextInt(2) * 20;
             for (int i = random.nextInt(1, 30); i > 0; i--) {
-                List<Integer> replicas = random.ints(0, used).distinct().limit(factor).boxed().toList();
+                List<Integer> replicas =
+                        random.ints(0, used).distinct().limit(factor).boxed().toList();
                 long bytes = random.nextLong(maxBytes);
                 partitions.add(partition(topic, i, replicas, bytes, bytes >> 10, random.nextInt(10) == 0));
             }
@@ -83,11 +92,17 @@ final class Clusters {
         }
         plan.transfers()
                 .forEach(transfer -> changed.put(
-                        transfer.id(), with(transfer.partition(), transfer.partition().replicas(), transfer.to())));
+                        transfer.id(),
+                        with(transfer.partition(), transfer.partition().replicas(), transfer.to())));
         return new ClusterLoad(
                 cluster.brokers().stream()
                         .map(b -> new BrokerLoad(
-                                b.id(), b.rack(), b.state(), b.gone(), b.spareBytes() - gained.getOrDefault(b.id(), 0L), b.totalBytes()))
+                                b.id(),
+                                b.rack(),
+                                b.state(),
+                                b.gone(),
+                                b.spareBytes() - gained.getOrDefault(b.id(), 0L),
+                                b.totalBytes()))
                         .toList(),
                 cluster.partitions().stream()
                         .map(partition -> changed.getOrDefault(partition.id(), partition))
@@ -95,7 +110,8 @@ final class Clusters {
     }
 
     static PartitionLoad with(PartitionLoad old, List<Integer> replicas, int leader) {
-        return new PartitionLoad(old.id(), replicas, leader, replicas, false, old.pinned(), old.bytes(), old.bytesPerSecond());
+        return new PartitionLoad(
+                old.id(), replicas, leader, replicas, false, old.pinned(), old.bytes(), old.bytesPerSecond());
     }
 
     /** For each broker, the sum of a weight over its replicas. */

@@ -28,7 +28,9 @@ class PlannerTest {
     @Test
     void aSecondPlanHasNoMoves() {
         for (long seed = 0; seed < SEEDS; seed++) {
-            assertThat(plan(balanced(Clusters.random(seed))).moves()).as("seed %d", seed).isEmpty();
+            assertThat(plan(balanced(Clusters.random(seed))).moves())
+                    .as("seed %d", seed)
+                    .isEmpty();
         }
     }
 
@@ -41,7 +43,9 @@ class PlannerTest {
             do {
                 plan = Planner.plan(cluster, new Planner.Scope(true, 5, 0));
                 cluster = after(cluster, plan);
-                assertThat(++rounds).as("seed %d", seed).isLessThanOrEqualTo(cluster.partitions().size() + 2);
+                assertThat(++rounds)
+                        .as("seed %d", seed)
+                        .isLessThanOrEqualTo(cluster.partitions().size() + 2);
             } while (!plan.moves().isEmpty() || !plan.transfers().isEmpty());
         }
     }
@@ -58,7 +62,8 @@ class PlannerTest {
                 for (BrokerLoad broker : cluster.brokers()) {
                     boolean had = before.contains(broker.id());
                     boolean has = move.target().contains(broker.id());
-                    boolean stays = broker.state() == BrokerState.MAINTENANCE || (move.partition().pinned() && !broker.isLeaving());
+                    boolean stays = broker.state() == BrokerState.MAINTENANCE
+                            || (move.partition().pinned() && !broker.isLeaving());
                     assertThat(has && !had && !broker.isAvailable()).as(what).isFalse();
                     assertThat(had && !has && stays).as(what).isFalse();
                 }
@@ -71,10 +76,13 @@ class PlannerTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             ClusterLoad random = Clusters.random(seed);
             int racks = 1 + (int) seed % 3;
-            ClusterLoad cluster = balanced(new ClusterLoad(brokers(random.brokers().size(), racks), random.partitions()));
+            ClusterLoad cluster =
+                    balanced(new ClusterLoad(brokers(random.brokers().size(), racks), random.partitions()));
             assertThat(cluster.partitions())
                     .as("seed %d", seed)
-                    .allMatch(p -> p.pinned() || racks(cluster, p.replicas()) == Math.min(racks, p.replicas().size()));
+                    .allMatch(p -> p.pinned()
+                            || racks(cluster, p.replicas())
+                                    == Math.min(racks, p.replicas().size()));
         }
     }
 
@@ -117,8 +125,9 @@ class PlannerTest {
     @Test
     void spreadsATopicThatIsCrowdedOnSomeBrokers() {
         List<PartitionLoad> partitions = new ArrayList<>(roundRobin(1, 12, 3, 1));
-        roundRobin(2, 12, 3, 0).forEach(p -> partitions.add(
-                Clusters.with(p, p.replicas().stream().map(id -> id + 3).toList(), p.leader() + 3)));
+        roundRobin(2, 12, 3, 0)
+                .forEach(p -> partitions.add(
+                        Clusters.with(p, p.replicas().stream().map(id -> id + 3).toList(), p.leader() + 3)));
         ClusterLoad cluster = balanced(new ClusterLoad(brokers(6, 1), partitions));
 
         assertThat(perBroker(cluster, PartitionLoad::bytes)).allMatch(replicas -> replicas >= 5 && replicas <= 7);
@@ -135,7 +144,8 @@ class PlannerTest {
         brokers.set(2, new BrokerLoad(2, "rack0", BrokerState.ACTIVE, true, 0, 0));
         assertThat(plan(new ClusterLoad(brokers, partitions)).moves())
                 .hasSize(9)
-                .allMatch(move -> move.reason() == Reason.BROKER_GONE && !move.target().contains(2));
+                .allMatch(move ->
+                        move.reason() == Reason.BROKER_GONE && !move.target().contains(2));
     }
 
     @Test
@@ -162,7 +172,8 @@ class PlannerTest {
         assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 20)).transfers())
                 .extracting(Transfer::to)
                 .containsExactly(0, 0, 0);
-        assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 100)).transfers()).isEmpty();
+        assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 100)).transfers())
+                .isEmpty();
     }
 
     /** Prints the time, which docs/balancing.md reports. */
@@ -172,7 +183,8 @@ class PlannerTest {
         SplittableRandom random = new SplittableRandom(1);
         List<PartitionLoad> partitions = new ArrayList<>();
         for (int i = 0; i < 66_667; i++) {
-            List<Integer> replicas = random.ints(0, 80).distinct().limit(3).boxed().toList();
+            List<Integer> replicas =
+                    random.ints(0, 80).distinct().limit(3).boxed().toList();
             long bytes = random.nextLong(DISK / 100_000 << i / 100 % 5);
             partitions.add(partition(i / 100, i % 100, replicas, bytes, bytes >> 14, false));
         }
@@ -184,7 +196,10 @@ class PlannerTest {
         Plan next = Planner.plan(cluster, new Planner.Scope(true, 20, 0));
         System.out.printf(
                 "All %d moves in %d ms, the next %d in %d ms%n",
-                plan.moves().size(), (planned - start) / 1_000_000, next.moves().size(), (System.nanoTime() - planned) / 1_000_000);
+                plan.moves().size(),
+                (planned - start) / 1_000_000,
+                next.moves().size(),
+                (System.nanoTime() - planned) / 1_000_000);
 
         assertThat(perBroker(after(cluster, plan), p -> 1)).allMatch(count -> count >= 1_900 && count <= 2_100);
     }
@@ -198,6 +213,9 @@ class PlannerTest {
     }
 
     private static long racks(ClusterLoad cluster, List<Integer> replicas) {
-        return replicas.stream().map(id -> cluster.brokers().get(id).rack()).distinct().count();
+        return replicas.stream()
+                .map(id -> cluster.brokers().get(id).rack())
+                .distinct()
+                .count();
     }
 }
