@@ -36,7 +36,7 @@ public final class BalanceQueries {
         this.refresh = refresh;
     }
 
-    /** @param visible whether the caller may learn a topic's name */
+    /** Describes the brokers and moves; {@code visible} says whether the caller may learn a topic's name. */
     public CompletableFuture<DescribeBalanceResponse> describe(
             DescribeBalanceRequest request, Predicate<String> visible) {
         return compute(false, situation -> new BalanceReport(situation, visible, request.maxMoves()).describe());

@@ -61,7 +61,9 @@ final class Clusters {
         int racks = random.nextInt(1, 5);
         List<BrokerLoad> brokers = new ArrayList<>();
         for (int id = 0; id < count; id++) {
-            BrokerState state = random.nextInt(5) == 0 ? BrokerState.values()[random.nextInt(3)] : BrokerState.ACTIVE;
+            BrokerState state = random.nextInt(5) == 0
+                    ? BrokerState.of((byte) random.nextInt(3)).orElseThrow()
+                    : BrokerState.ACTIVE;
             long spare = random.nextLong(-10, 1_000) * GIB;
             brokers.add(new BrokerLoad(id, "rack" + random.nextInt(racks), state, false, spare, 1_000 * GIB));
         }
@@ -69,7 +71,7 @@ final class Clusters {
         for (int topic = random.nextInt(1, 8); topic > 0; topic--) {
             int factor = random.nextInt(1, 4);
             int used = random.nextInt(3, count + 1);
-            long maxBytes = GIB << random.nextInt(5) >> random.nextInt(2) * 20;
+            long maxBytes = (random.nextBoolean() ? GIB : 1_024) << random.nextInt(5);
             for (int i = random.nextInt(1, 30); i > 0; i--) {
                 List<Integer> replicas =
                         random.ints(0, used).distinct().limit(factor).boxed().toList();
