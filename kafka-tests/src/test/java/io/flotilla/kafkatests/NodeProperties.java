@@ -62,6 +62,9 @@ final class NodeProperties {
                         .collect(Collectors.joining(",")));
         properties.put("metrics.listener", HOST + ":0");
         properties.put("num.network.threads", "1");
+        // As in Kafka, whose tests expect replicas and leaders to stay where they are.
+        properties.put("auto.replica.rebalance.enable", "false");
+        properties.put("leader.imbalance.check.interval.seconds", "300");
         properties.put("log.cleaner.dedupe.buffer.size", String.valueOf(2 << 20));
         properties.put("feature.auto.upgrade.enable", String.valueOf(!TransactionVersion.isFixed(cluster)));
         if (cluster.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {

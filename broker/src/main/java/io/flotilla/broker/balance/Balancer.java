@@ -13,6 +13,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Route;
 import io.flotilla.wire.message.BrokerState;
+import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -98,7 +99,8 @@ public final class Balancer {
         boolean urgent = state.requested()
                 || state.copying()
                 || !last.targets().isEmpty()
-                || state.states().keySet().stream().anyMatch(image.brokers()::containsKey);
+                || !Collections.disjoint(
+                        state.states().keySet(), image.brokers().keySet());
         idleMs += TICK_MS;
         if ((!urgent && idleMs < observer.settings().checkMs()) || handsOver(log, state)) {
             return DONE;

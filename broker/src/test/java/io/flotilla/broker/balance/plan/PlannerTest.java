@@ -1,6 +1,5 @@
 package io.flotilla.broker.balance.plan;
 
-import static io.flotilla.broker.balance.plan.Clusters.DISK;
 import static io.flotilla.broker.balance.plan.Clusters.EVERYTHING;
 import static io.flotilla.broker.balance.plan.Clusters.GIB;
 import static io.flotilla.broker.balance.plan.Clusters.after;
@@ -185,7 +184,7 @@ class PlannerTest {
         for (int i = 0; i < 66_667; i++) {
             List<Integer> replicas =
                     random.ints(0, 80).distinct().limit(3).boxed().toList();
-            long bytes = random.nextLong(DISK / 100_000 << i / 100 % 5);
+            long bytes = random.nextLong(GIB << (i / 100 % 5));
             partitions.add(partition(i / 100, i % 100, replicas, bytes, bytes >> 14, false));
         }
         ClusterLoad cluster = new ClusterLoad(brokers(100, 4), partitions);
