@@ -186,7 +186,7 @@ class ConsumeTest {
         assertThat(run(out, "--from-beginning")).isOne();
         assertThat(printed()).containsExactly(0, 1);
         assertThat(err())
-                .isEqualTo("flotilla: reading t-0: records from offset 2 on are damaged, and no other replica has them;"
+                .isEqualTo("flotilla: reading t-0: records from offset 2 on are corrupt, and no other replica has them;"
                         + " --partition 0 --offset N goes on after them");
     }
 

@@ -169,7 +169,7 @@ public final class Fetcher {
         if (fetched.errorCode() == ErrorCode.CORRUPT_MESSAGE.code()) {
             // The protocol has clients try again, but a broker that hopes for another replica says so in another way.
             throw ClientException.fatal(
-                    "reading %s: records from offset %d on are damaged, and no other replica has them;"
+                    "reading %s: records from offset %d on are corrupt, and no other replica has them;"
                                     .formatted(partition, positions.get(partition))
                             + " --partition %d --offset N goes on after them".formatted(partition.partition()));
         }
