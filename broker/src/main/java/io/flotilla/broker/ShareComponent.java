@@ -9,8 +9,10 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ShareProperties;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.share.ShareMetrics;
@@ -47,7 +49,10 @@ final class ShareComponent implements Component {
                 new LogThrottle(clock)));
         ShareSessions sessions = new ShareSessions(config.get(ShareProperties.MAX_SESSIONS), partitions::release);
         ShareRequests requests = new ShareRequests(
-                new Partitions(parts.metadata(), parts.leaders(), parts.replicas()), partitions, sessions);
+                new FeatureGate(Feature.SHARE_GROUPS, parts.metadata(), config.nodeId(), parts.incarnation()),
+                new Partitions(parts.metadata(), parts.leaders(), parts.replicas()),
+                partitions,
+                sessions);
         this.handlers = List.of(
                 new ShareFetchHandler(requests, config.get(BrokerProperties.FETCH_MAX_BYTES), parts.quotas()),
                 new ShareAcknowledgeHandler(requests));

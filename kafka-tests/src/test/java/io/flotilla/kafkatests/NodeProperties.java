@@ -20,7 +20,6 @@ final class NodeProperties {
     /** Names in Kafka's tests that are no broker properties. Kafka ignores them; Flotilla would refuse to start. */
     private static final Set<String> MISTAKES = Set.of(
             "file.delete.delay.ms",
-            "group.share.max.partition.max.record.locks",
             "log.unclean.leader.election.enable",
             ReplicationConfigs.REPLICA_FETCH_RESPONSE_MAX_BYTES_DOC);
 

@@ -54,11 +54,11 @@ final class Window {
 
     /** The spans that overlap a range of offsets, uncut; a view that the next update invalidates. */
     Collection<Span> overlapping(long first, long last) {
-        if (Math.max(first, start) >= end || last < start) {
+        long from = Math.max(first, start);
+        if (from >= end || last < from) {
             return List.of();
         }
-        return spans.subMap(spans.floorKey(Math.max(first, start)), true, last, true)
-                .values();
+        return spans.subMap(spans.floorKey(from), true, last, true).values();
     }
 
     /** Counts the records that use up a lock. Finished ones do not, so one slow record does not stall those behind it. */

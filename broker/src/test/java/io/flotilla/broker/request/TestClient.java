@@ -46,6 +46,11 @@ public final class TestClient {
         this.loop = loop;
     }
 
+    /** The id of this client's connection. */
+    public long connection() {
+        return connection;
+    }
+
     /** The metadata as all brokers know it. */
     public static MetadataCache metadata(TestCluster cluster) {
         return new MetadataCache() {

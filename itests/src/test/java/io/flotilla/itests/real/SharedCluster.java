@@ -14,7 +14,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 final class SharedCluster implements ParameterResolver, AfterAllCallback {
     private static final Namespace NAMESPACE = Namespace.create(SharedCluster.class);
-    private static final Map<String, String> PROPERTIES = Map.of("transaction.state.log.num.partitions", "5");
+    private static final Map<String, String> PROPERTIES =
+            Map.of("share.coordinator.state.topic.num.partitions", "5", "transaction.state.log.num.partitions", "5");
 
     private static ProcessCluster cluster(ExtensionContext context) {
         return context.getRoot()

@@ -3,7 +3,8 @@ package io.flotilla.broker.api.share;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.share.ShareSessions.Member;
-import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What the handlers of ShareFetch and ShareAcknowledge have in common. Thread-safe. */
-public record ShareRequests(Partitions replicas, SharePartitions partitions, ShareSessions sessions) {
+public record ShareRequests(FeatureGate gate, Partitions replicas, SharePartitions partitions, ShareSessions sessions) {
     /** The length of a UUID, and Kafka's limit. */
     private static final int MAX_MEMBER_ID_LENGTH = 36;
 
@@ -37,11 +38,8 @@ public record ShareRequests(Partitions replicas, SharePartitions partitions, Sha
 
     /** Returns the sender of a request, or throws the {@link ApiException} that refuses it. */
     Member member(@Nullable String groupId, @Nullable String memberId, int epoch) {
-        // A broker that has just started knows no feature level and no session. The missing session is the better
-        // answer then.
-        if (epoch == ShareSessions.OPENING_EPOCH && replicas.image().features().level(Feature.SHARE_GROUPS) == 0) {
-            throw new ApiException(
-                    ErrorCode.UNSUPPORTED_VERSION, "Share groups need the feature level share.version=1");
+        if (epoch == ShareSessions.OPENING_EPOCH) {
+            checkFeature();
         }
         if (groupId == null || groupId.isEmpty()) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "The group id must not be empty");
@@ -51,6 +49,14 @@ public record ShareRequests(Partitions replicas, SharePartitions partitions, Sha
                     ErrorCode.INVALID_REQUEST, "The member id must have 1 to " + MAX_MEMBER_ID_LENGTH + " characters");
         }
         return new Member(groupId, memberId);
+    }
+
+    private void checkFeature() {
+        try {
+            gate.check();
+        } catch (CoordinatorException e) {
+            throw new ApiException(e.error(), e.getMessage());
+        }
     }
 
     /** Finds the local replica of a partition that the sender may read. */

@@ -1,0 +1,186 @@
+package io.flotilla.broker.api.share;
+
+import static io.flotilla.broker.share.Acknowledgement.Type.ACCEPT;
+import static io.flotilla.broker.share.Acknowledgement.Type.REJECT;
+import static io.flotilla.broker.share.Acknowledgement.Type.RELEASE;
+import static io.flotilla.broker.share.Acknowledgement.Type.RENEW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.api.share.MemoryStateStore.Fate;
+import io.flotilla.broker.share.deadletter.DeadLetter;
+import io.flotilla.broker.share.state.ShareState;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ShareFetchRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** How deliveries end, and what survives a failure. */
+final class AcknowledgeTest extends ShareFixture {
+    private Member holding(int count) {
+        produce(count);
+        Member member = new Member();
+        assertThat(member.fetch()).containsExactly("0-" + (count - 1) + "#1");
+        return member;
+    }
+
+    @Test
+    void onlyReleasedRecordsComeAgain() {
+        Member member = holding(5);
+        assertThat(error(member.send(member.epoch++, 0, 4, (byte) 1, (byte) 2, (byte) 2, (byte) 3, (byte) 0)))
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(member.fetch()).containsExactly("1-2#2");
+    }
+
+    @Test
+    void anAcknowledgementIsAnsweredOnceCommittedAndLaterOnesShareAWrite() {
+        Member member = holding(4);
+        Member other = new Member();
+        var waiting = other.send(other.request());
+        int writes = store.writes;
+        store.hold();
+        var answers = List.of(member.send(0, 0, RELEASE), member.send(1, 1, ACCEPT), member.send(2, 2, ACCEPT));
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        assertThat(waiting).as("the release is undecided").isNotDone();
+
+        store.resume(Fate.COMMITTED);
+        member.client.run();
+        assertThat(answers).allMatch(answer -> error(answer) == ErrorCode.NONE);
+        assertThat(store.writes).isEqualTo(writes + 2);
+        assertThat(ranges(waiting)).containsExactly("0-0#2");
+    }
+
+    @Test
+    void afterAWriteWithoutAnAnswerTheStoredStateDecides() {
+        Member member = holding(2);
+        store.hold();
+        var committed = member.send(0, 0, ACCEPT);
+        store.resume(Fate.COMMITTED_WITHOUT_ANSWER);
+        assertThat(member.fetch()).containsExactly("1-1#1");
+        assertThat(error(committed)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+
+        store.hold();
+        var lost = member.send(1, 1, ACCEPT);
+        store.resume(Fate.LOST);
+        assertThat(member.fetch()).containsExactly("1-1#1");
+        assertThat(error(lost)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    @Test
+    void aDeposedLeaderDoesNotSendWhatWasAcceptedAtItsSuccessor() {
+        Member stale = holding(1);
+        produce(1);
+        Member current = new Member(cluster.depose(leader));
+        assertThat(current.fetch()).containsExactly("0-1#1");
+        current.acknowledge(0, 1, ACCEPT);
+
+        var answer = stale.send(stale.request());
+        cluster.await(answer::isDone);
+        assertThat(ranges(answer)).isEmpty();
+        assertThat(ErrorCode.of(only(answer).errorCode())).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void aFormerLeaderNamesItsSuccessorWhichKnowsTheDeliveries() {
+        Member member = holding(3);
+        member.acknowledge(0, 0, ACCEPT);
+        member.acknowledge(1, 1, RELEASE);
+        int next = leader % 3 + 1;
+        cluster.transfer(leader, next);
+        assertThat(error(member.send(2, 2, ACCEPT))).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        var answer = member.send(member.request());
+        cluster.await(answer::isDone);
+        assertThat(only(answer).currentLeader().leaderId()).isEqualTo(next);
+        assertThat(new Member(next).fetch()).containsExactly("1-1#2", "2-2#1");
+    }
+
+    @Test
+    void aLockExpiresOnTimeUnlessItIsRenewed() {
+        Member member = holding(2);
+        cluster.loop.advance(20_500);
+        int writes = store.writes;
+        member.acknowledge(1, 1, RENEW);
+        assertThat(store.writes).isEqualTo(writes);
+
+        Member other = new Member();
+        var waiting = other.send(other.request().maxWaitMs(60_000));
+        cluster.loop.advance(9_000);
+        assertThat(waiting).isNotDone();
+        cluster.loop.advance(510);
+        assertThat(ranges(waiting)).containsExactly("0-0#2");
+        assertThat(error(member.send(0, 1, ACCEPT))).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+
+        cluster.loop.advance(20_500);
+        assertThat(other.fetch()).as("the refused request accepted nothing").containsExactly("1-1#2");
+    }
+
+    @Test
+    void renewalCanBeSwitchedOff() {
+        config.put("share.renew.acknowledge.enable", "false");
+        assertThat(error(holding(1).send(0, 0, RENEW))).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+    }
+
+    @Test
+    void malformedAcknowledgementsChangeNothing() {
+        Member member = holding(3);
+        assertThat(List.of(
+                        member.send(member.epoch++, 2, 1, (byte) 1),
+                        member.send(member.epoch++, -1, 1, (byte) 1),
+                        member.send(member.epoch++, 0, 2),
+                        member.send(member.epoch++, 0, 2, (byte) 1, (byte) 1),
+                        member.send(member.epoch++, 0, 2, (byte) 5),
+                        member.send(member.epoch++, 0, 1, (byte) 1, (byte) 4)))
+                .allMatch(answer -> error(answer) == ErrorCode.INVALID_REQUEST);
+        assertThat(error(member.send(0, Long.MAX_VALUE, ACCEPT))).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+        member.acknowledge(0, 2, ACCEPT);
+    }
+
+    /** KAFKA-20505: whoever continues after an acknowledgement may use the same partition at once. */
+    @Test
+    void aFetchCarriesAcknowledgementsAndGetsWhatTheyRelease() {
+        Member member = holding(2);
+        var answer = member.send(
+                member.request(new ShareFetchRequest.AcknowledgementBatch(0, 1, List.of((byte) 1, (byte) 2))));
+        assertThat(ranges(answer)).containsExactly("1-1#2");
+        assertThat(only(answer).acknowledgeErrorCode()).isZero();
+    }
+
+    @Test
+    void rejectedAndExhaustedRecordsStayUntilTheirDeadLettersAreWritten() {
+        config.put("errors.deadletterqueue.topic.name", "dlq.topic");
+        config.put("share.delivery.count.limit", "2");
+        deadLettersFail = true;
+        Member member = holding(2);
+        member.acknowledge(0, 0, REJECT);
+        member.acknowledge(1, 1, RELEASE);
+        assertThat(member.fetch()).containsExactly("1-1#2");
+        member.acknowledge(1, 1, RELEASE);
+        assertThat(member.fetch()).isEmpty();
+        assertThat(store.state(KEY).startOffset()).isZero();
+
+        int next = leader % 3 + 1;
+        cluster.transfer(leader, next);
+        assertThat(new Member(next).fetch()).isEmpty();
+        deadLettersFail = false;
+        cluster.await(() -> store.state(KEY).startOffset() == 2);
+        assertThat(deadLetters).containsExactly(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
+    }
+
+    @Test
+    void aMemberThatArrivesAfterAResetStartsAtTheNewOffset() {
+        Member member = holding(3);
+        member.acknowledge(0, 2, ACCEPT);
+        member.close();
+        store.reset(KEY, ShareState.startingAt(1));
+        assertThat(new Member().fetch()).containsExactly("1-2#1");
+    }
+
+    @Test
+    void anUnusedSharePartitionIsForgottenWithoutLosingAnything() {
+        Member member = holding(2);
+        member.acknowledge(0, 0, ACCEPT);
+        cluster.loop.advance(125_000);
+        assertThat(broker(leader).partitions().size()).isZero();
+        assertThat(member.fetch()).containsExactly("1-1#2");
+    }
+}

@@ -1,0 +1,57 @@
+package io.flotilla.itests.real;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Kafka's share consumer on a queue with a dead-letter topic. */
+@ExtendWith(SharedCluster.class)
+final class ShareGroupsTest {
+    @Test
+    void recordsAreAcceptedRetriedAndMovedToTheDeadLetterTopic(Clients clients) throws Exception {
+        clients.createTopic("jobs", 1);
+        clients.createTopic("dlq.jobs", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+        ShareConsumers group = new ShareConsumers(clients, "workers", "jobs")
+                .configure(Map.of(
+                        "share.delivery.count.limit", "2",
+                        "errors.deadletterqueue.topic.name", "dlq.jobs",
+                        "errors.deadletterqueue.copy.record.enable", "true"));
+        clients.produce(new TopicPartition("jobs", 0), "ACCEPT", "REJECT", "RELEASE");
+
+        List<String> deliveries = new ArrayList<>();
+        try (KafkaShareConsumer<String, String> consumer = group.join()) {
+            Await.until("every delivery is acknowledged", () -> {
+                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {
+                    deliveries.add(record.value() + " " + record.deliveryCount().orElseThrow());
+                    consumer.acknowledge(record, AcknowledgeType.valueOf(record.value()));
+                }
+                assertThat(consumer.commitSync().values()).allMatch(failure -> failure.isEmpty());
+                return deliveries.size() >= 4;
+            });
+        }
+        assertThat(deliveries).containsExactly("ACCEPT 1", "REJECT 1", "RELEASE 1", "RELEASE 2");
+
+        List<ConsumerRecord<String, String>> letters = clients.consume("dlq.jobs", 2);
+        assertThat(Clients.values(letters)).containsExactly("REJECT", "RELEASE");
+        assertThat(Arrays.stream(letters.get(1).headers().toArray())
+                        .map(header -> header.key() + "=" + new String(header.value(), UTF_8)))
+                .containsExactly(
+                        "__dlq.errors.topic=jobs",
+                        "__dlq.errors.partition=0",
+                        "__dlq.errors.offset=2",
+                        "__dlq.errors.group=workers",
+                        "__dlq.errors.delivery.count=2",
+                        "__dlq.errors.message=Offset delivery count exceeded the threshold.");
+    }
+}
