@@ -9,7 +9,9 @@ import kafka.log.LogManager;
 import kafka.server.KafkaBroker;
 import kafka.server.KafkaConfig;
 import kafka.server.ReplicaManager;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.mockito.Mockito;
@@ -38,12 +40,27 @@ final class BrokerFacade {
                                 call -> node.running().isEmpty() ? BrokerState.SHUTTING_DOWN : BrokerState.RUNNING,
                         "boundPort", call -> node.clientPort(),
                         "config", call -> config(node),
+                        "metadataCache", call -> metadataCache(node),
                         "logManager", call -> logManager(node),
                         "replicaManager", call -> replicaManager(node)));
     }
 
     private static KafkaConfig config(Node node) {
         return facade(KafkaConfig.class, Map.of("brokerId", call -> node.id(), "logDirs", call -> node.logDirs()));
+    }
+
+    private static MetadataCache metadataCache(Node node) {
+        return facade(MetadataCache.class, Map.of("getAliveBrokerNodes", call -> {
+            String listener = call.<ListenerName>getArgument(0).value();
+            return node.running().stream()
+                    .flatMap(broker -> broker.image().brokers().values().stream())
+                    .filter(broker -> broker.address(listener) != null)
+                    .map(broker -> new org.apache.kafka.common.Node(
+                            broker.id(),
+                            broker.address(listener).host(),
+                            broker.address(listener).port()))
+                    .toList();
+        }));
     }
 
     private static LogManager logManager(Node node) {

@@ -85,6 +85,7 @@ final class Deliveries {
             }
             if (records != null) {
                 services.metrics().acquired().add(records.count());
+                replica.traffic().fetched(records.batches().readableBytes());
                 return records;
             }
             if (!acquisition.hasSkipped()) {

@@ -222,7 +222,8 @@ abstract class ShareFixture {
         }
 
         CompletableFuture<ShareAcknowledgeResponse> send(long first, long last, Acknowledgement.Type type) {
-            return send(epoch++, first, last, (byte) type.ordinal());
+            return send(epoch++, first, last, (byte)
+                    List.of(Acknowledgement.Type.values()).indexOf(type));
         }
 
         void acknowledge(long first, long last, Acknowledgement.Type type) {

@@ -1,0 +1,109 @@
+package io.flotilla.sim;
+
+import static io.flotilla.sim.AclCluster.EVERYTHING;
+import static io.flotilla.sim.AclCluster.TOPIC;
+import static io.flotilla.sim.AclCluster.errors;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterClientQuotasRequest;
+import io.flotilla.wire.message.ShareAcknowledgeRequest;
+import io.flotilla.wire.message.ShareFetchRequest;
+import io.flotilla.wire.message.ShareFetchResponse;
+import io.flotilla.wire.message.ShareFetchResponse.AcquiredRecords;
+import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What connections, ACLs and quotas do to share consumers, through whole brokers. */
+class ShareDeliveryTest {
+    private static final String GROUP = "queue";
+
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private final AclCluster cluster = new AclCluster(Map.of("share.coordinator.state.topic.num.partitions", "1"));
+    private final UUID topicId = cluster.topic(TOPIC).id();
+    private final SimClient client = cluster.client(EVERYTHING, List.of());
+    private int leader;
+
+    @BeforeEach
+    void startTheGroupAtTheEmptyTopic() {
+        int coordinator = cluster.commit("other", cluster.topic(TOPIC));
+        assertThat(errors(cluster.ask(
+                        client, coordinator, new ShareGroupHeartbeatRequest(GROUP, "a", 0, null, List.of(TOPIC)))))
+                .isEmpty();
+        leader = cluster.calm.leaderOf(TOPIC + "-0");
+        assertThat(acquired(fetch("a", 0))).isEmpty();
+        produce();
+    }
+
+    @Test
+    void aClosedConnectionReleasesItsRecordsAtOnce() {
+        assertThat(acquired(fetch("a", 1))).containsExactly(new AcquiredRecords(0, 0, (short) 1));
+        client.after(0, () -> client.disconnect(leader));
+        assertThat(acquired(fetch("b", 0))).containsExactly(new AcquiredRecords(0, 0, (short) 2));
+        assertThat(errors(fetch("a", 2))).containsExactly(ErrorCode.SHARE_SESSION_NOT_FOUND);
+    }
+
+    @Test
+    void aRevokedRightEndsFetchesAndAcknowledgementsOfAnOpenSession() {
+        assertThat(acquired(fetch("a", 1))).hasSize(1);
+        cluster.create(List.of(AclCluster.creation(client, RequiredRights.topic(Operation.READ), false)));
+        var accept = new ShareAcknowledgeRequest.AcknowledgementBatch(0, 0, List.of((byte) 1));
+        var partition = new ShareAcknowledgeRequest.Partition(0, List.of(accept));
+        var request = new ShareAcknowledgeRequest(
+                GROUP, "a", 2, false, List.of(new ShareAcknowledgeRequest.Topic(topicId, List.of(partition))));
+        assertThat(errors(cluster.ask(client, leader, request))).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        assertThat(errors(fetch("a", 3))).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    @Test
+    void recordsCountTowardTheConsumersByteRate() {
+        var quota = new AlterClientQuotasRequest.Entry(
+                List.of(new AlterClientQuotasRequest.Entity("client-id", client.name())),
+                List.of(new AlterClientQuotasRequest.Op("consumer_byte_rate", 1, false)));
+        assertThat(errors(cluster.ask(cluster.admin, new AlterClientQuotasRequest(List.of(quota), false))))
+                .isEmpty();
+        cluster.awaitImages();
+        ShareFetchResponse response = fetch("a", 1);
+        assertThat(acquired(response)).hasSize(1);
+        assertThat(response.throttleTimeMs()).isPositive();
+    }
+
+    private void produce() {
+        assertThat(errors(cluster.ask(
+                        cluster.admin,
+                        leader,
+                        RequiredRights.produce(new RequiredRights.Target(TOPIC, topicId), false))))
+                .isEmpty();
+    }
+
+    private ShareFetchResponse fetch(String member, int epoch) {
+        return (ShareFetchResponse) cluster.ask(
+                client,
+                leader,
+                ShareFetchRequest.builder()
+                        .groupId(GROUP)
+                        .memberId(member)
+                        .shareSessionEpoch(epoch)
+                        .maxWaitMs(5_000)
+                        .maxRecords(10)
+                        .topics(List.of(new ShareFetchRequest.Topic(
+                                topicId, List.of(new ShareFetchRequest.Partition(0, List.of())))))
+                        .build());
+    }
+
+    private static List<AcquiredRecords> acquired(ShareFetchResponse response) {
+        assertThat(errors(response)).isEmpty();
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(partition -> partition.acquiredRecords().stream())
+                .toList();
+    }
+}
