@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.api.group.ConsumerGroupDescribeHandler;
 import io.flotilla.broker.api.group.ConsumerGroupHeartbeatHandler;
 import io.flotilla.broker.api.group.DeleteGroupsHandler;
 import io.flotilla.broker.api.group.DescribeGroupsHandler;
@@ -19,6 +20,8 @@ import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupPlugins;
 import io.flotilla.broker.group.GroupSettings;
 import io.flotilla.broker.group.GroupType;
+import io.flotilla.broker.group.consumer.ConsumerGroups;
+import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
@@ -58,6 +61,8 @@ final class GroupComponent implements Component {
 
     private List<Function<GroupContext, GroupType>> groupTypes() {
         List<Function<GroupContext, GroupType>> types = new ArrayList<>();
+        ConsumerSettings consumers = ConsumerSettings.of(parts.config());
+        types.add(context -> new ConsumerGroups(context, consumers));
         return types;
     }
 
@@ -95,7 +100,9 @@ final class GroupComponent implements Component {
                 new SyncGroupHandler(groups),
                 new HeartbeatHandler(groups),
                 new LeaveGroupHandler(groups),
-                new ConsumerGroupHeartbeatHandler(),
+                new ConsumerGroupHeartbeatHandler(
+                        groups, metadata, parts.environment().random()),
+                new ConsumerGroupDescribeHandler(groups, metadata),
                 new OffsetCommitHandler(groups, metadata, this::caughtUp),
                 parts.upToDate(new OffsetFetchHandler(groups, metadata)),
                 new OffsetDeleteHandler(groups, metadata),

@@ -24,6 +24,7 @@ import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreatePartitionsRequest;
@@ -401,8 +402,14 @@ final class RequiredRights {
                         "ConsumerGroupHeartbeat",
                         (topic, version) -> ConsumerGroupHeartbeatRequest.builder()
                                 .groupId("g")
+                                .subscribedTopicNames(List.of(topic.name()))
                                 .build(),
-                        group(READ)),
+                        group(READ),
+                        topic(DESCRIBE)),
+                row(
+                        "ConsumerGroupDescribe",
+                        (topic, version) -> new ConsumerGroupDescribeRequest(List.of("g"), false),
+                        group(DESCRIBE)),
                 row("FindCoordinator of a group", (topic, version) -> findCoordinator(0, version), group(DESCRIBE)),
                 row(
                         "OffsetCommit",

@@ -347,6 +347,10 @@ public final class BrokerProperties {
                             GroupProperties.MAX_SIZE,
                             GroupProperties.STREAMS_MAX_SIZE,
                             GroupProperties.INITIAL_REBALANCE_DELAY_MS,
+                            ConsumerGroupProperties.MAX_SIZE,
+                            ConsumerGroupProperties.ASSIGNORS,
+                            ConsumerGroupProperties.MIGRATION_POLICY,
+                            ConsumerGroupProperties.REGEX_REFRESH_INTERVAL_MS,
                             LogProperties.PRODUCER_ID_EXPIRATION_MS)),
             new Section("Defaults and bounds of group configuration", GroupKeys.brokerProperties()),
             new Section(

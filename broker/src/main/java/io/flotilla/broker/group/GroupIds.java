@@ -2,11 +2,13 @@ package io.flotilla.broker.group;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +38,27 @@ public final class GroupIds {
         if (owner == null && group == null) {
             return List.of();
         }
-        if (owner == null && group != null && group.state() == GroupState.EMPTY && claimant.commitsOffsets()) {
+        if (owner == null && group != null && group.members().isEmpty() && claimant.commitsOffsets()) {
             return List.of(GroupRecords.groupTombstone(groupId));
         }
         throw notFound(groupId, claimant.name());
+    }
+
+    /** Returns the classic group with this id if it has members, otherwise null. */
+    public @Nullable ClassicSnapshot liveClassicGroup(String groupId) {
+        Group group = classic.get(groupId);
+        return group == null || group.members().isEmpty() ? null : ClassicSnapshot.of(group);
+    }
+
+    /** Returns what ends a {@link #liveClassicGroup}: its tombstone, and a request to rejoin for the members that wait. Changes nothing. */
+    public Outcome<?> dissolveClassicGroup(String groupId) {
+        Effects effects = new Effects();
+        effects.append(GroupRecords.groupTombstone(groupId));
+        for (Member member : Objects.requireNonNull(classic.get(groupId)).members()) {
+            effects.deliver(member.joining, JoinResult.failed(member.id, ErrorCode.REBALANCE_IN_PROGRESS));
+            effects.deliver(member.syncing, SyncResult.failed(ErrorCode.REBALANCE_IN_PROGRESS));
+        }
+        return effects.answer(true);
     }
 
     /** Returns the refusal for a request that expects a group of the named type under an id that has none. */
@@ -67,6 +86,13 @@ public final class GroupIds {
             }
         }
         return null;
+    }
+
+    /** Returns null unless the id belongs to a group of another type that has members and serves classic ones. */
+    @Nullable
+    ClassicProtocol classicMembersOf(String groupId) {
+        GroupType type = typeOf(groupId);
+        return type != null && type.hasMembers(groupId) ? type.classicMembers() : null;
     }
 
     Set<String> all() {

@@ -80,9 +80,17 @@ public final class GroupMachine implements CoordinatorMachine {
 
     /** Joins a group; answered when the rebalance is over. */
     public Outcome<JoinResult> join(JoinCommand command) {
+        if (command.sessionTimeoutMs() < settings.minSessionTimeoutMs()
+                || command.sessionTimeoutMs() > settings.maxSessionTimeoutMs()) {
+            return Outcome.read(JoinResult.failed(command.member().memberId(), ErrorCode.INVALID_SESSION_TIMEOUT));
+        }
         GroupType type = ids.typeOf(command.groupId());
         if (type == null) {
             return joins.join(command);
+        }
+        ClassicProtocol mixed = ids.classicMembersOf(command.groupId());
+        if (mixed != null) {
+            return mixed.join(command);
         }
         if (type.hasMembers(command.groupId()) || !type.commitsOffsets()) {
             return Outcome.read(JoinResult.failed(command.member().memberId(), ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
@@ -92,17 +100,22 @@ public final class GroupMachine implements CoordinatorMachine {
 
     /** Asks for an assignment; answered when the leader has made it. */
     public Outcome<SyncResult> sync(SyncCommand command) {
-        return membership.sync(command);
+        ClassicProtocol mixed = ids.classicMembersOf(command.groupId());
+        return mixed == null ? membership.sync(command) : mixed.sync(command);
     }
 
     /** Shows that a member lives; REBALANCE_IN_PROGRESS asks it to join again. */
     public Outcome<ErrorCode> heartbeat(String groupId, MemberIdentity member, int generation) {
-        return Outcome.read(membership.heartbeat(groupId, member, generation));
+        ClassicProtocol mixed = ids.classicMembersOf(groupId);
+        return mixed == null
+                ? Outcome.read(membership.heartbeat(groupId, member, generation))
+                : mixed.heartbeat(groupId, member, generation);
     }
 
     /** @param reason for a log line; may be null */
     public Outcome<EachResult> leave(String groupId, List<MemberIdentity> members, String reason) {
-        return membership.leave(groupId, members, reason);
+        ClassicProtocol mixed = ids.classicMembersOf(groupId);
+        return mixed == null ? membership.leave(groupId, members, reason) : mixed.leave(groupId, members);
     }
 
     /** One error code for each offset, in order. */
@@ -246,12 +259,7 @@ public final class GroupMachine implements CoordinatorMachine {
     @Override
     public void loaded() {
         loading = false;
-        for (Group group : groups.values()) {
-            group.members().forEach(member -> rebalances.sessions().touch(group, member));
-            if (group.members().size() > settings.maxSize()) {
-                timers.schedule(new ShrinkKey(group.id), 0, () -> shrink(group));
-            }
-        }
+        groups.values().forEach(this::resume);
         ids.types().forEach(GroupType::loaded);
         retention.start();
     }
@@ -285,17 +293,34 @@ public final class GroupMachine implements CoordinatorMachine {
             } else {
                 groups.put(groupId, new Group(groupId, known.offsets));
             }
-        } else if (loading) { // later on it is a picture of what is here already
+        } else if (loading || known == null || known.protocolType == null) {
+            // Once loaded, the record is a picture of what is here already, unless a group of another type becomes
+            // classic.
             OffsetTable kept = known == null ? new OffsetTable() : known.offsets;
-            groups.put(groupId, GroupRecords.readGroup(groupId, kept, value));
+            Group group = GroupRecords.readGroup(groupId, kept, value);
+            groups.put(groupId, group);
+            if (!loading) {
+                resume(group);
+            }
         }
     }
 
-    /** The limit was lowered since the group was formed: those who join last will be refused. */
-    private Outcome<Void> shrink(Group group) {
+    /** Starts the timers of a group that was read from its record. */
+    private void resume(Group group) {
+        group.members().forEach(member -> rebalances.sessions().touch(group, member));
+        if (group.leader == null && !group.members().isEmpty()) {
+            group.leader = group.members().iterator().next().id;
+            timers.schedule(new RebalanceKey(group.id), 0, () -> rebalance(group, "converted from another type"));
+        } else if (group.members().size() > settings.maxSize()) {
+            // The limit was lowered since the group was formed: those who join last will be refused.
+            timers.schedule(new RebalanceKey(group.id), 0, () -> rebalance(group, "more members than group.max.size"));
+        }
+    }
+
+    private Outcome<Void> rebalance(Group group, String reason) {
         Effects effects = new Effects();
-        if (group.state() == GroupState.STABLE) {
-            rebalances.begin(group, "more members than group.max.size", effects);
+        if (groups.get(group.id) == group && group.state() == GroupState.STABLE) {
+            rebalances.begin(group, reason, effects);
         }
         return effects.answer(null);
     }
@@ -321,5 +346,5 @@ public final class GroupMachine implements CoordinatorMachine {
         return orNull == null ? "" : orNull;
     }
 
-    private record ShrinkKey(String groupId) {}
+    private record RebalanceKey(String groupId) {}
 }

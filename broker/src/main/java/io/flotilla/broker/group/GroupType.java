@@ -65,6 +65,11 @@ public interface GroupType {
     /** Returns the topics that the members read. Their offsets neither expire nor can be deleted. */
     Set<String> subscribedTopics(String groupId);
 
+    /** Returns what serves classic members in groups of this type; null if they cannot join. */
+    default @Nullable ClassicProtocol classicMembers() {
+        return null;
+    }
+
     /** Reacts to deleted topics, given by name and id. A machine that is loading misses this call. */
     default void topicsDeleted(Map<String, UUID> topics) {}
 }

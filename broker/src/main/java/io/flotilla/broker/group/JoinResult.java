@@ -25,7 +25,7 @@ public record JoinResult(
     @SuppressWarnings("ArrayRecordComponent")
     public record JoinedMember(String memberId, String instanceId, byte[] metadata) {}
 
-    static JoinResult failed(String memberId, ErrorCode error) {
+    public static JoinResult failed(String memberId, ErrorCode error) {
         return new JoinResult(error, Group.NO_GENERATION, null, null, "", false, memberId, List.of());
     }
 }

@@ -31,10 +31,6 @@ final class Joins {
         if (command.groupId().isEmpty()) {
             return refuse(memberId, ErrorCode.INVALID_GROUP_ID);
         }
-        if (command.sessionTimeoutMs() < settings.minSessionTimeoutMs()
-                || command.sessionTimeoutMs() > settings.maxSessionTimeoutMs()) {
-            return refuse(memberId, ErrorCode.INVALID_SESSION_TIMEOUT);
-        }
         Group group = groups.get(command.groupId());
         if (group == null) {
             if (!memberId.isEmpty()) {

@@ -1,7 +1,6 @@
 package io.flotilla.itests.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -233,17 +231,6 @@ final class GroupTest {
                     .containsExactlyInAnyOrder(Clients.numbered("value", 600));
         } finally {
             members.forEach(PollingMember::close);
-        }
-    }
-
-    @Test
-    void aConsumerOfTheNewGroupProtocolIsToldToUseTheClassicOne(Clients clients) {
-        Map<String, Object> settings = Map.of("group.id", "new-protocol", "group.protocol", "consumer");
-        try (KafkaConsumer<String, String> consumer = clients.consumer(settings)) {
-            consumer.subscribe(List.of("any"));
-            assertThatThrownBy(() -> Clients.poll(consumer, 1))
-                    .isInstanceOf(UnsupportedVersionException.class)
-                    .hasMessageContaining("group.protocol=classic");
         }
     }
 

@@ -13,6 +13,7 @@ import io.flotilla.wire.message.Api;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.AssignmentReachedRequest;
+import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreatePartitionsRequest;
@@ -148,6 +149,7 @@ public enum ApiKey {
     DESCRIBE_TRANSACTIONS(DescribeTransactionsRequest.API),
     LIST_TRANSACTIONS(ListTransactionsRequest.API),
     CONSUMER_GROUP_HEARTBEAT(ConsumerGroupHeartbeatRequest.API),
+    CONSUMER_GROUP_DESCRIBE(ConsumerGroupDescribeRequest.API),
     LIST_CONFIG_RESOURCES(ListConfigResourcesRequest.API),
     DESCRIBE_TOPIC_PARTITIONS(DescribeTopicPartitionsRequest.API),
     SHARE_GROUP_HEARTBEAT(ShareGroupHeartbeatRequest.API),

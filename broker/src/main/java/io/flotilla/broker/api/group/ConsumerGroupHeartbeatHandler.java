@@ -1,24 +1,44 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.consumer.Caller;
+import io.flotilla.broker.group.consumer.ConsumerGroups;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * ConsumerGroupHeartbeat (68), versions 0 to 1: groups are of the classic protocol, and a consumer that is set up for the new one is
- * told so, as by a Kafka that has it switched off. librdkafka's gives up with that reason; were the API not announced, it would look
- * for another coordinator for ever, and its application would wait for records without a word.
- */
+/** ConsumerGroupHeartbeat (KIP-848). v1 adds subscriptions by regular expression, and members choose their own id (KIP-1082). */
+@NullMarked
 public final class ConsumerGroupHeartbeatHandler
         implements Handler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> {
+    private static final int OWN_MEMBER_ID_SINCE = 1;
+
+    private final GroupCoordinators coordinators;
+    private final MetadataCache metadata;
+    private final RandomSource random;
+
+    public ConsumerGroupHeartbeatHandler(GroupCoordinators coordinators, MetadataCache metadata, RandomSource random) {
+        this.coordinators = coordinators;
+        this.metadata = metadata;
+        this.random = random;
+    }
+
     @Override
     public ApiKey api() {
         return ApiKey.CONSUMER_GROUP_HEARTBEAT;
@@ -27,11 +47,45 @@ public final class ConsumerGroupHeartbeatHandler
     @Override
     public CompletableFuture<ConsumerGroupHeartbeatResponse> handle(
             RequestContext context, ConsumerGroupHeartbeatRequest request) {
-        return CompletableFuture.failedFuture(new ApiException(
-                ErrorCode.UNSUPPORTED_VERSION,
-                "The new group protocol is not supported by this broker yet; set group.protocol=classic"));
+        if (!isEnabled(metadata)) {
+            return CompletableFuture.failedFuture(disabled(metadata));
+        }
+        Permissions permissions = context.permissions();
+        for (String topic : Objects.requireNonNullElse(request.subscribedTopicNames(), List.<String>of())) {
+            if (!permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic)) {
+                return CompletableFuture.failedFuture(new ApiException(
+                        ErrorCode.TOPIC_AUTHORIZATION_FAILED, "Not authorized to describe topic " + topic + "."));
+            }
+        }
+        boolean needsId = context.apiVersion() < OWN_MEMBER_ID_SINCE
+                && request.memberEpoch() == 0
+                && request.memberId().isEmpty();
+        String memberId = needsId ? random.newUuid().toString() : request.memberId();
+        Caller caller = new Caller(
+                Objects.requireNonNullElse(context.clientId(), ""),
+                "/" + context.clientAddress(),
+                topic -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+        return GroupCalls.reply(
+                coordinators.submit(request.groupId(), machine -> machine.type(ConsumerGroups.class)
+                        .heartbeat(request, memberId, caller)),
+                Function.identity());
     }
 
+    static boolean isEnabled(MetadataCache metadata) {
+        return metadata.image().features().level(Feature.CONSUMER_GROUPS) >= 1;
+    }
+
+    /** Consumers give up on UNSUPPORTED_VERSION, so a broker that has no metadata yet must not send it. */
+    static ApiException disabled(MetadataCache metadata) {
+        return metadata.image().isEmpty()
+                ? new ApiException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The broker is starting.")
+                : new ApiException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "The consumer group protocol needs group.version 1; upgrade that feature or set"
+                                + " group.protocol=classic.");
+    }
+
+    /** The handler checks the subscribed topics. */
     @Override
     public Access<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> access() {
         return Access.resource(Operation.READ, ResourceType.GROUP, ConsumerGroupHeartbeatRequest::groupId);

@@ -9,8 +9,10 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,13 +27,14 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     private static final Logger LOG = LoggerFactory.getLogger(MemberGroups.class);
 
     /** How soon a member asks again while it waits for a target or for others to give something up. */
-    private static final int WAITING_INTERVAL_MS = 500;
+    protected static final int WAITING_INTERVAL_MS = 500;
 
     private final GroupContext context;
     private final GroupFormat<G, M, T> format;
     private final GroupRules<G, M, T> rules;
     private final Targets<G, M, T> targets;
     private final Map<String, Roster<G, M, T>> groups = new TreeMap<>();
+    private final Set<TimerKey> deadlines = new HashSet<>();
 
     /** The reasons for which a timer removes a member. */
     public enum Deadline {
@@ -165,11 +168,17 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         TimerKey key = new TimerKey(name(), change.group().id(), memberId, deadline);
         change.onFinish(() -> {
             if (timeoutMs > 0) {
+                deadlines.add(key);
                 context.timers().schedule(key, timeoutMs, () -> expire(key));
             } else {
+                deadlines.remove(key);
                 context.timers().cancel(key);
             }
         });
+    }
+
+    public final boolean hasDeadline(String groupId, String memberId, Deadline deadline) {
+        return deadlines.contains(new TimerKey(name(), groupId, memberId, deadline));
     }
 
     /** Gives every member a full session, and those that are revoking a full rebalance timeout. */
@@ -223,6 +232,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     }
 
     private Outcome<?> expire(TimerKey key) {
+        deadlines.remove(key);
         Roster<G, M, T> group = groups.get(key.groupId());
         if (group == null || !group.members().containsKey(key.memberId())) {
             return Outcome.read(false);

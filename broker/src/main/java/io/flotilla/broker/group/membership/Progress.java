@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.membership;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,6 +24,11 @@ public record Progress<T extends Comparable<T>>(
         UNREVOKED,
         /** For other members to give up parts of its target. */
         UNRELEASED;
+
+        /** Returns the number that {@link #of} reads. */
+        public byte code() {
+            return (byte) Arrays.asList(values()).indexOf(this);
+        }
 
         /** Returns the phase with this ordinal. An unknown one reads as UNRELEASED, which makes the next heartbeat work it out again. */
         public static Phase of(int ordinal) {

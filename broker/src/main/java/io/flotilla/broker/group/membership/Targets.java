@@ -120,6 +120,9 @@ final class Targets<G, M, T extends Comparable<T>> {
     }
 
     private void computeInBackground(Roster<G, M, T> group, Plan plan, MetadataImage image) {
+        if (plan.computing) {
+            return;
+        }
         plan.computing = true;
         context.background().execute(() -> {
             Map<String, SortedSet<T>> targets = compute(group, image);

@@ -3,6 +3,7 @@ package io.flotilla.broker.api.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.PromptFuture;
+import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.group.TestCoordinators;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.ApiException;
@@ -58,7 +59,8 @@ final class GroupApis {
             case SYNC_GROUP -> new SyncGroupHandler(bed.groups);
             case HEARTBEAT -> new HeartbeatHandler(bed.groups);
             case LEAVE_GROUP -> new LeaveGroupHandler(bed.groups);
-            case CONSUMER_GROUP_HEARTBEAT -> new ConsumerGroupHeartbeatHandler();
+            case CONSUMER_GROUP_HEARTBEAT ->
+                new ConsumerGroupHeartbeatHandler(bed.groups, bed.metadata, new SystemRandom());
             case OFFSET_COMMIT -> new OffsetCommitHandler(bed.groups, bed.metadata, () -> upToDate.get());
             case OFFSET_FETCH ->
                 new UpToDateHandler<>(new OffsetFetchHandler(bed.groups, bed.metadata), () -> upToDate.get());

@@ -255,7 +255,7 @@ class GroupHandlersTest {
     }
 
     @Test
-    void aMemberOfTheNewProtocolIsToldToUseTheClassicOne() {
+    void belowItsFeatureLevelAMemberOfTheNewProtocolIsToldToUseTheClassicOne() {
         ConsumerGroupHeartbeatRequest join = ConsumerGroupHeartbeatRequest.builder()
                 .groupId("g")
                 .memberId("m")

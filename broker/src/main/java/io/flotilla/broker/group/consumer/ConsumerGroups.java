@@ -1,0 +1,243 @@
+package io.flotilla.broker.group.consumer;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.ClassicProtocol;
+import io.flotilla.broker.group.CommitCommand;
+import io.flotilla.broker.group.GroupContext;
+import io.flotilla.broker.group.membership.Change;
+import io.flotilla.broker.group.membership.Heartbeat;
+import io.flotilla.broker.group.membership.MemberGroups;
+import io.flotilla.broker.group.membership.Progress;
+import io.flotilla.broker.group.membership.Roster;
+import io.flotilla.broker.group.membership.Standing;
+import io.flotilla.broker.group.membership.TopicPartitions;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ConsumerGroupDescribeResponse;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest.OwnedTopic;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse.AssignedTopic;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The consumer groups of one partition of {@code __consumer_offsets}. Refusals are {@link CoordinatorException}s. */
+public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMember, PartitionId> {
+    static final String TYPE = "consumer";
+
+    private final GroupContext context;
+    private final ConsumerSettings settings;
+    private final ConsumerRules rules;
+    private final Expressions expressions;
+    private final Conversions conversions;
+    private final ClassicMembers classicMembers;
+
+    public ConsumerGroups(GroupContext context, ConsumerSettings settings) {
+        this(context, settings, new ConsumerRules(settings));
+    }
+
+    private ConsumerGroups(GroupContext context, ConsumerSettings settings, ConsumerRules rules) {
+        super(context, new ConsumerFormat(), rules);
+        this.context = context;
+        this.settings = settings;
+        this.rules = rules;
+        this.expressions = new Expressions(this, context, settings.regexRefreshIntervalMs());
+        this.conversions = new Conversions(this, context, settings, rules);
+        this.classicMembers = new ClassicMembers(this, context, settings);
+    }
+
+    /**
+     * Lets a member join, stay or leave.
+     *
+     * @param memberId the request's, or a new one if the client is too old to choose its own
+     */
+    public Outcome<ConsumerGroupHeartbeatResponse> heartbeat(
+            ConsumerGroupHeartbeatRequest request, String memberId, Caller caller) {
+        HeartbeatChecks.check(request, memberId, settings.assignors());
+        boolean joins = request.memberEpoch() == 0;
+        Change<ConsumerState, ConsumerMember, PartitionId> change =
+                joins ? conversions.openForJoin(request.groupId()) : open(request.groupId(), false);
+        if (request.instanceId() != null && joins) {
+            takeOver(change, request.instanceId(), memberId, false);
+        } else if (request.instanceId() != null) {
+            requireInstance(change.group(), request.instanceId(), memberId);
+        }
+        ConsumerGroupHeartbeatResponse.Builder response =
+                ConsumerGroupHeartbeatResponse.builder().memberId(memberId);
+        if (request.memberEpoch() < 0) {
+            leave(change, memberId, request.memberEpoch());
+            return change.finish(response.memberEpoch(request.memberEpoch()).build());
+        }
+
+        ConsumerMember known = change.group().members().getOrDefault(memberId, ConsumerMember.BLANK);
+        ConsumerMember member = (joins ? ConsumerMember.BLANK : known).updated(request, caller);
+        Set<PartitionId> owned = request.topicPartitions() == null
+                ? null
+                : TopicPartitions.flatten(request.topicPartitions(), OwnedTopic::topicId, OwnedTopic::partitions);
+        Standing<PartitionId> standing =
+                heartbeat(change, new Heartbeat<>(memberId, request.memberEpoch(), owned), member);
+        response.memberEpoch(standing.progress().epoch()).heartbeatIntervalMs(standing.heartbeatIntervalMs());
+        if (!member.regex().equals(known.regex())) {
+            expressions.dropUnused(change);
+        }
+        if (!member.regex().isEmpty()) {
+            expressions.refresh(change, member.regex(), caller);
+            if (!change.group().state().matches().containsKey(member.regex())) {
+                response.heartbeatIntervalMs(Math.min(standing.heartbeatIntervalMs(), WAITING_INTERVAL_MS));
+            }
+        }
+        if (standing.assignmentChanged() || HeartbeatChecks.isFull(request)) {
+            response.assignment(new ConsumerGroupHeartbeatResponse.Assignment(
+                    TopicPartitions.byTopic(standing.progress().assigned().keySet(), AssignedTopic::new)));
+        }
+        return change.finish(response.build());
+    }
+
+    public Outcome<ConsumerGroupDescribeResponse.Group> describe(String groupId) {
+        Roster<ConsumerState, ConsumerMember, PartitionId> group = group(groupId);
+        return Outcome.read(
+                Descriptions.of(group, rules.assignor(group), context.metadata().get()));
+    }
+
+    private void leave(Change<ConsumerState, ConsumerMember, PartitionId> change, String memberId, int epoch) {
+        if (epoch == HeartbeatChecks.LEAVING) {
+            remove(change, List.of(memberId), "left");
+            return;
+        }
+        change.putProgress(memberId, parked(change.group().progress(memberId), HeartbeatChecks.AWAY));
+        setDeadline(change, memberId, Deadline.REBALANCE, 0);
+    }
+
+    /** Returns the progress of a static member whose process has ended, and with it any revocation. */
+    private static Progress<PartitionId> parked(Progress<PartitionId> progress, int epoch) {
+        return new Progress<>(epoch, epoch, Progress.Phase.STABLE, progress.assigned(), new TreeMap<>());
+    }
+
+    /**
+     * Gives a joining static member the place of its predecessor, if it has one. Classic members never announce that they stop, so a
+     * change of protocol in either direction fences the predecessor.
+     */
+    void takeOver(
+            Change<ConsumerState, ConsumerMember, PartitionId> change,
+            String instanceId,
+            String memberId,
+            boolean classic) {
+        Roster<ConsumerState, ConsumerMember, PartitionId> group = change.group();
+        String formerId = staticMember(group, instanceId);
+        if (formerId == null) {
+            return;
+        }
+        ConsumerMember former = group.requireMember(formerId);
+        Progress<PartitionId> progress = group.progress(formerId);
+        boolean released = progress.epoch() == HeartbeatChecks.AWAY || classic || former.classic() != null;
+        if (!released && !formerId.equals(memberId)) {
+            throw new CoordinatorException(
+                    ErrorCode.UNRELEASED_INSTANCE_ID,
+                    "Instance id " + instanceId + " is still in use by member " + formerId + ".");
+        }
+        if (group.members().containsKey(memberId) && !formerId.equals(memberId)) {
+            change.requireAssignment(); // It gives up the place that it had under another instance id.
+        }
+        drop(change, formerId);
+        change.putMember(memberId, former);
+        change.putTarget(memberId, group.target(formerId));
+        change.putProgress(memberId, parked(progress, 0));
+    }
+
+    /** Returns the id of the member with this instance id, or null. */
+    static @Nullable String staticMember(Roster<ConsumerState, ConsumerMember, PartitionId> group, String instanceId) {
+        for (Map.Entry<String, ConsumerMember> member : group.members().entrySet()) {
+            if (instanceId.equals(member.getValue().instanceId())) {
+                return member.getKey();
+            }
+        }
+        return null;
+    }
+
+    /** Throws UNKNOWN_MEMBER_ID if no member has the instance id, and FENCED_INSTANCE_ID if another one has. */
+    static void requireInstance(
+            Roster<ConsumerState, ConsumerMember, PartitionId> group, String instanceId, String memberId) {
+        ConsumerMember member = group.members().get(memberId);
+        if (member != null && instanceId.equals(member.instanceId())) {
+            return;
+        }
+        String owner = staticMember(group, instanceId);
+        throw owner == null
+                ? new CoordinatorException(ErrorCode.UNKNOWN_MEMBER_ID, "Instance id " + instanceId + " is unknown.")
+                : new CoordinatorException(
+                        ErrorCode.FENCED_INSTANCE_ID, "Member " + owner + " has taken instance id " + instanceId + ".");
+    }
+
+    @Override
+    protected void membersRemoved(Change<ConsumerState, ConsumerMember, PartitionId> change) {
+        tidyUp(change);
+    }
+
+    /** Follows up on members that left or changed their protocol. */
+    void tidyUp(Change<ConsumerState, ConsumerMember, PartitionId> change) {
+        expressions.dropUnused(change);
+        if (!conversions.downgradeIfAllClassic(change)) {
+            advance(change);
+        }
+    }
+
+    @Override
+    public String name() {
+        return TYPE;
+    }
+
+    @Override
+    public ClassicProtocol classicMembers() {
+        return classicMembers;
+    }
+
+    @Override
+    public boolean commitsOffsets() {
+        return true;
+    }
+
+    @Override
+    public ErrorCode checkCommit(CommitCommand command, boolean transactional) {
+        Roster<ConsumerState, ConsumerMember, PartitionId> group = group(command.groupId());
+        ConsumerMember member = group.members().get(command.member().memberId());
+        if (member == null) {
+            return ErrorCode.UNKNOWN_MEMBER_ID;
+        }
+        if (!transactional && member.classic() == null && !command.groupMustExist()) {
+            return ErrorCode.UNSUPPORTED_VERSION; // Before version 9 the client would not know STALE_MEMBER_EPOCH.
+        }
+        Progress<PartitionId> progress = group.progress(command.member().memberId());
+        int epoch = command.generation();
+        boolean accepted = epoch == progress.epoch()
+                || (epoch < progress.epoch()
+                        && command.offsets().stream()
+                                .map(CommitCommand.OffsetToCommit::partition)
+                                .allMatch(each ->
+                                        progress.holdsSince(new PartitionId(each.topicId(), each.partition()), epoch)));
+        return accepted ? ErrorCode.NONE : staleEpoch(member);
+    }
+
+    @Override
+    public ErrorCode checkFetch(String groupId, String memberId, int memberEpoch) {
+        Roster<ConsumerState, ConsumerMember, PartitionId> group = group(groupId);
+        ConsumerMember member = group.members().get(memberId);
+        if (member == null) {
+            return ErrorCode.UNKNOWN_MEMBER_ID;
+        }
+        return memberEpoch == group.progress(memberId).epoch() ? ErrorCode.NONE : staleEpoch(member);
+    }
+
+    private static ErrorCode staleEpoch(ConsumerMember member) {
+        return member.classic() == null ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.ILLEGAL_GENERATION;
+    }
+
+    @Override
+    public Set<String> subscribedTopics(String groupId) {
+        Roster<ConsumerState, ConsumerMember, PartitionId> group = group(groupId);
+        return group.state().topicsOf(group.members().values());
+    }
+}
