@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code cluster health}, {@code cluster config} and {@code debug bundle} against three brokers in this JVM. */
+/** The {@code cluster}, {@code broker} and {@code debug} commands against three brokers in this JVM. */
 class OperatorCommandsTest extends CommandFixture {
     private static final String SECRET = "hunter2-hunter2-hunter2-hunter2-hunter2";
 
@@ -104,6 +104,26 @@ class OperatorCommandsTest extends CommandFixture {
         assertThat(setting.get("value").asText()).isEqualTo("1000000");
         assertThat(setting.get("source").asText()).isEqualTo("cluster");
         prints(0, "cluster config get", "inter.broker.secret", "[hidden]");
+    }
+
+    @Test
+    void brokersChangeTheirStateUnlessTooFewWouldBeLeft() throws IOException {
+        prints(2, "broker maintenance 2 yes", "say on or off");
+        prints(1, "broker maintenance 9 on", "the brokers are [1, 2, 3]");
+        prints(1, "broker decommission 2 --yes", "decommissioning broker 2: ");
+        prints(0, "broker decommission 2 --cancel", "is not being decommissioned");
+        assertThat(json(0, "broker list").findValuesAsText("state")).containsOnly("active");
+
+        prints(0, "broker maintenance 2 on", "Broker 2 is in maintenance");
+        prints(0, "broker maintenance 2 on", "already");
+        prints(1, "broker decommission 2 --cancel", "maintenance");
+        prints(0, "broker list", "maintenance", addresses.get(1));
+        awaitHealth(0, "Broker 2 is in maintenance");
+        prints(0, "broker maintenance 2 off", "active again");
+
+        prints(2, "cluster rebalance --dry-run --wait", "neither");
+        assertThat(json(0, "cluster rebalance --dry-run").get("replicaMoves").asInt()).isZero();
+        prints(0, "cluster rebalance --wait", "The rebalance has ended.");
     }
 
     @Test

@@ -26,6 +26,7 @@ final class Load implements AutoCloseable {
     private final KafkaProducer<String, String> producer;
     private final Thread thread;
     private final List<Acknowledged> acknowledged = new ArrayList<>();
+    private final List<Long> latencyNanos = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final long[] lastNanos;
     private final long[] longestNanos;
@@ -71,16 +72,18 @@ final class Load implements AutoCloseable {
     private Future<RecordMetadata> send(long number) {
         int partition = (int) (number % partitions);
         ProducerRecord<String, String> record = new ProducerRecord<>(topic, partition, null, Long.toString(number));
-        return producer.send(record, (metadata, failure) -> answered(number, partition, metadata, failure));
+        long sentNanos = System.nanoTime();
+        return producer.send(record, (metadata, failure) -> answered(number, partition, sentNanos, metadata, failure));
     }
 
-    private synchronized void answered(long number, int partition, RecordMetadata metadata, Exception failure) {
+    private synchronized void answered(long number, int partition, long sentNanos, RecordMetadata metadata, Exception failure) {
         if (failure != null) {
             failures.add(number + ": " + failure);
             return;
         }
         acknowledged.add(new Acknowledged(number, partition, metadata.offset()));
         long now = System.nanoTime();
+        latencyNanos.add(now - sentNanos);
         longestNanos[partition] = Math.max(longestNanos[partition], now - lastNanos[partition]);
         lastNanos[partition] = now;
     }
@@ -93,6 +96,11 @@ final class Load implements AutoCloseable {
     /** What was not acknowledged, and why. */
     synchronized List<String> failures() {
         return List.copyOf(failures);
+    }
+
+    /** The 99th percentile of the latency of a range of {@link #acknowledged}. */
+    synchronized Duration p99(int from, int to) {
+        return Duration.ofNanos(latencyNanos.subList(from, to).stream().sorted().toList().get((to - from) * 99 / 100));
     }
 
     /** The longest time between two acknowledgements of any one partition. */

@@ -24,7 +24,7 @@ class SecureClusterTest {
             Path.of("..", "bin", "flotilla").toAbsolutePath().normalize().toString();
 
     private final Path dir = TestDirectory.empty("secure-cluster");
-    private final int port = FreePorts.findRun(3, LocalCluster.METRICS_OFFSET);
+    private final int port = FreePorts.findRun(4, LocalCluster.METRICS_OFFSET);
 
     @BeforeEach
     void requireDistribution() {
@@ -80,7 +80,7 @@ class SecureClusterTest {
 
     @Test
     @Tag("full")
-    void threeBrokersStaySecureAcrossARestart() {
+    void aClusterStaysSecureAcrossARestartAndWhenItGrows() {
         start("--secure");
         as("admin", "topic create orders");
         as("admin", "user create alice --out alice.properties");
@@ -93,6 +93,11 @@ class SecureClusterTest {
         as("admin", "partition verify orders-0");
         as("admin", "partition explain orders-0");
         assertThat(flotilla("topic list -b 127.0.0.1:" + port).run().errors()).contains("--command-config");
+
+        start("--brokers 4");
+        assertThat(as("admin", "broker list").lines()).hasSize(1 + 4);
+        assertThat(flotilla("cluster health --dir .").run().output()).contains("4 of 4 brokers up");
+        assertThat(flotilla("cluster health --command-config alice.properties").run().errors()).contains("CLUSTER_AUTHORIZATION_FAILED");
     }
 
     private String start(String options) {
