@@ -68,7 +68,8 @@ final class DecommissionCommand implements Callable<Integer> {
                     + (wait ? "--cancel stops" : "--wait follows and --cancel stops") + " it.");
             if (wait) {
                 await(balancing);
-                out().println("Broker " + id + " is decommissioned. Its process and its data are no longer needed.");
+                out().println("Broker " + id
+                        + " is decommissioned. Its process exits, and its data is no longer needed.");
             }
         }
         return 0;

@@ -36,6 +36,9 @@ final class RebalanceCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "List the moves, and start none.")
     private boolean dryRun;
 
+    @Option(names = "--unpin", description = "Also move partitions whose brokers a user chose, now and later.")
+    private boolean unpin;
+
     @Option(names = "--wait", description = "Show progress until the moves have ended. Ctrl-C ends only the waiting.")
     private boolean wait;
 
@@ -47,7 +50,7 @@ final class RebalanceCommand implements Callable<Integer> {
         new Usage(spec).require(!wait || !(dryRun || json), "--wait goes with neither --dry-run nor --json.");
         try (KafkaClient client = parent.connect(cluster, spec)) {
             Balancing balancing = new Balancing(client);
-            RebalanceResponse plan = balancing.rebalance(dryRun);
+            RebalanceResponse plan = balancing.rebalance(dryRun, unpin);
             if (json) {
                 out().println(Json.of(fields(plan)));
             } else {

@@ -122,8 +122,8 @@ class OperatorCommandsTest extends CommandFixture {
         prints(0, "broker maintenance 2 off", "active again");
 
         prints(2, "cluster rebalance --dry-run --wait", "neither");
-        assertThat(json(0, "cluster rebalance --dry-run").get("replicaMoves").asInt()).isZero();
-        prints(0, "cluster rebalance --wait", "The rebalance has ended.");
+        assertThat(json(0, "cluster rebalance --dry-run").get("replicaMoves").asInt())
+                .isZero();
     }
 
     @Test

@@ -112,6 +112,8 @@ public final class Balancing {
 
     /** Starts a decommission, or with {@code validateOnly} checks that it could start. Returns the broker's previous state. */
     public BrokerState decommission(int id, boolean validateOnly) {
+        // The client may be connected to the broker that leaves, and must know the others by then.
+        client.retry(() -> client.metadata(List.of(), false));
         return setState(id, BrokerState.DECOMMISSIONING, ANY_STATE, validateOnly, "decommissioning broker " + id);
     }
 
@@ -145,9 +147,14 @@ public final class Balancing {
         });
     }
 
-    /** Plans the moves that even out the cluster, and starts them unless this is a dry run. Lists the first thousand. */
-    public RebalanceResponse rebalance(boolean dryRun) {
-        RebalanceRequest request = RebalanceRequest.builder().dryRun(dryRun).build();
+    /**
+     * Plans the moves that even out the cluster, and starts them unless this is a dry run. Lists the first thousand.
+     *
+     * @param unpin whether to move partitions that users placed too, now and later
+     */
+    public RebalanceResponse rebalance(boolean dryRun, boolean unpin) {
+        RebalanceRequest request =
+                RebalanceRequest.builder().dryRun(dryRun).unpin(unpin).build();
         return client.retrying(() -> {
             RebalanceResponse response = client.call(request, RebalanceResponse.class);
             ClientException.check(response.errorCode(), "planning a rebalance", response.errorMessage());

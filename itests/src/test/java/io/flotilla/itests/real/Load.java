@@ -76,7 +76,8 @@ final class Load implements AutoCloseable {
         return producer.send(record, (metadata, failure) -> answered(number, partition, sentNanos, metadata, failure));
     }
 
-    private synchronized void answered(long number, int partition, long sentNanos, RecordMetadata metadata, Exception failure) {
+    private synchronized void answered(
+            long number, int partition, long sentNanos, RecordMetadata metadata, Exception failure) {
         if (failure != null) {
             failures.add(number + ": " + failure);
             return;
@@ -100,7 +101,8 @@ final class Load implements AutoCloseable {
 
     /** The 99th percentile of the latency of a range of {@link #acknowledged}. */
     synchronized Duration p99(int from, int to) {
-        return Duration.ofNanos(latencyNanos.subList(from, to).stream().sorted().toList().get((to - from) * 99 / 100));
+        return Duration.ofNanos(
+                latencyNanos.subList(from, to).stream().sorted().toList().get((to - from) * 99 / 100));
     }
 
     /** The longest time between two acknowledgements of any one partition. */

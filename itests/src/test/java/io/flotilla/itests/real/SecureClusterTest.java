@@ -97,7 +97,10 @@ class SecureClusterTest {
         start("--brokers 4");
         assertThat(as("admin", "broker list").lines()).hasSize(1 + 4);
         assertThat(flotilla("cluster health --dir .").run().output()).contains("4 of 4 brokers up");
-        assertThat(flotilla("cluster health --command-config alice.properties").run().errors()).contains("CLUSTER_AUTHORIZATION_FAILED");
+        assertThat(flotilla("cluster health --command-config alice.properties")
+                        .run()
+                        .errors())
+                .contains("CLUSTER_AUTHORIZATION_FAILED");
     }
 
     private String start(String options) {
