@@ -38,8 +38,12 @@ final class ShareGroupAdminTest {
             try (KafkaShareConsumer<String, String> consumer = join(clients)) {
                 assertThat(accept(consumer, 2)).containsExactly("b", "c");
                 assertThat(offsets(admin).get(JOBS).startOffset()).isEqualTo(3);
-                assertThat(describe(admin).members()).singleElement().satisfies(member -> assertThat(member.assignment().topicPartitions()).containsExactly(JOBS));
-                assertThatThrownBy(() -> get(admin.deleteShareGroups(List.of(GROUP)).all())).isInstanceOf(GroupNotEmptyException.class);
+                assertThat(describe(admin).members()).singleElement().satisfies(member -> assertThat(
+                                member.assignment().topicPartitions())
+                        .containsExactly(JOBS));
+                assertThatThrownBy(() ->
+                                get(admin.deleteShareGroups(List.of(GROUP)).all()))
+                        .isInstanceOf(GroupNotEmptyException.class);
             }
             assertThat(describe(admin).groupState()).isEqualTo(GroupState.EMPTY);
 
@@ -56,7 +60,9 @@ final class ShareGroupAdminTest {
 
     private static KafkaShareConsumer<String, String> join(Clients clients) {
         KafkaShareConsumer<String, String> consumer = new KafkaShareConsumer<>(
-                Map.of("bootstrap.servers", clients.bootstrap(), "group.id", GROUP, "fetch.max.wait.ms", 100), new StringDeserializer(), new StringDeserializer());
+                Map.of("bootstrap.servers", clients.bootstrap(), "group.id", GROUP, "fetch.max.wait.ms", 100),
+                new StringDeserializer(),
+                new StringDeserializer());
         consumer.subscribe(List.of(JOBS.topic()));
         return consumer;
     }
@@ -76,6 +82,7 @@ final class ShareGroupAdminTest {
     }
 
     private static Map<TopicPartition, SharePartitionOffsetInfo> offsets(Admin admin) throws Exception {
-        return get(admin.listShareGroupOffsets(Map.of(GROUP, new ListShareGroupOffsetsSpec())).partitionsToOffsetInfo(GROUP));
+        return get(admin.listShareGroupOffsets(Map.of(GROUP, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(GROUP));
     }
 }

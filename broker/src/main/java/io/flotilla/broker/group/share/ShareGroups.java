@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The share groups of one partition of {@code __consumer_offsets}. Refusals are {@link CoordinatorException}s. */
 public final class ShareGroups extends MemberGroups<Long, ShareMember, PartitionId> {
@@ -165,19 +166,22 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         change.requireAssignment();
         advance(change);
         Held<ErrorCode> caller = new Held<>();
-        Runnable start = () -> work.get()
-                .whenComplete((done, failure) -> context.timers().execute(() -> {
-                    locked.remove(groupId);
-                    ErrorCode error = failure == null ? ErrorCode.NONE : CoordinatorException.errorOf(failure);
-                    return new Outcome<>(
-                            failure == null ? onSuccess.get() : List.of(),
-                            true,
-                            null,
-                            List.of(new Delivery<>(caller, error)));
-                }));
+        Runnable start = () -> work.get().whenComplete((done, failure) -> context.timers()
+                .execute(() -> unlock(groupId, failure, onSuccess, caller)));
         locked.add(groupId);
         return new Outcome<>(change.finish(true).records(), ErrorCode.NONE, caller, List.of())
                 .then(List.of(new FollowUp.AfterCommit(start)));
+    }
+
+    private Outcome<?> unlock(
+            String groupId,
+            @Nullable Throwable failure,
+            Supplier<List<MachineRecord>> onSuccess,
+            Held<ErrorCode> caller) {
+        locked.remove(groupId);
+        ErrorCode error = failure == null ? ErrorCode.NONE : CoordinatorException.errorOf(failure);
+        List<MachineRecord> records = failure == null ? onSuccess.get() : List.of();
+        return new Outcome<>(records, error, null, List.of(new Delivery<>(caller, error)));
     }
 
     private void requireUnlocked(String groupId) {
