@@ -9,6 +9,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.Selection;
@@ -39,6 +40,16 @@ public abstract class LogView {
     /** Offset of the first record users may read. */
     public long logStartOffset() {
         return state.logStartOffset();
+    }
+
+    /** Offset of the first record that users may read from this replica's disk. Those before it are in the {@link #manifest}. */
+    public long localStartOffset() {
+        return Math.max(state.logStartOffset(), state.segments().get(0).baseOffset());
+    }
+
+    /** The objects that hold this partition's records in the object store, by committed entries. */
+    public Manifest manifest() {
+        return state.manifest();
     }
 
     /** Offset the next record will get. Below the log start offset while a follower catches up after a snapshot. */

@@ -6,6 +6,7 @@ import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.producer.Transactions;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.snapshot.CompactionMarks;
 import io.flotilla.log.snapshot.SegmentState;
 import io.flotilla.log.snapshot.Snapshot;
@@ -30,6 +31,7 @@ public final class LogState {
     /** Never empty. */
     private final Segments segments = new Segments();
 
+    private Manifest manifest = Manifest.EMPTY;
     private CompactionMarks compaction;
     private final UncommittedBatches uncommitted = new UncommittedBatches();
 
@@ -104,6 +106,11 @@ public final class LogState {
     /** How far compaction has come. */
     public CompactionMarks compaction() {
         return compaction;
+    }
+
+    /** The manifest by committed entries. */
+    public Manifest manifest() {
+        return manifest;
     }
 
     public RaftEntries raftEntries() {

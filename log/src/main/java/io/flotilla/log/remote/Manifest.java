@@ -1,0 +1,140 @@
+package io.flotilla.log.remote;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Which objects hold a partition's older records. Immutable, so any thread may use it.
+ *
+ * <p>Objects below the log start stay listed until the store has deleted them, and the first readable object may start below the log
+ * start. A reader must therefore check its offset against the log start first.
+ *
+ * @param index the last Raft entry that this reflects; 0 if the partition was never tiered
+ * @param objects by offset and without overlap. From the log start to {@code endOffset} they have no gap.
+ * @param epochs where each leader epoch of these objects starts, oldest first
+ * @param endOffset where the next object starts, unless the log start is beyond it
+ * @param localStartOffset replicas may drop local records below this offset; at most {@code endOffset}
+ */
+public record Manifest(
+        long index, List<RemoteObject> objects, List<EpochStart> epochs, long endOffset, long localStartOffset) {
+    /** The manifest of a partition that was never tiered. */
+    public static final Manifest EMPTY = new Manifest(0, List.of(), List.of(), 0, 0);
+
+    public Manifest {
+        objects = List.copyOf(objects);
+        epochs = List.copyOf(epochs);
+    }
+
+    public boolean isEmpty() {
+        return objects.isEmpty();
+    }
+
+    /** Whether the partition has ever been tiered. */
+    public boolean isUsed() {
+        return index > 0;
+    }
+
+    /** The objects that end after an offset, oldest first. */
+    public List<RemoteObject> from(long offset) {
+        return objects.subList(countBelow(offset), objects.size());
+    }
+
+    /** The objects that end at or below an offset, oldest first. */
+    public List<RemoteObject> below(long offset) {
+        return objects.subList(0, countBelow(offset));
+    }
+
+    /** The object that holds an offset. */
+    public Optional<RemoteObject> find(long offset) {
+        return from(offset).stream().findFirst().filter(object -> object.baseOffset() <= offset);
+    }
+
+    /** The leader epoch of the record at an offset below {@link #endOffset}, or -1 if no object holds it any more. */
+    public int epochAt(long offset) {
+        int epoch = -1;
+        for (EpochStart start : epochs) {
+            if (start.offset() <= offset) {
+                epoch = start.epoch();
+            }
+        }
+        return epoch;
+    }
+
+    /** Bytes of all objects; takes time in proportion to their number. */
+    public long sizeInBytes() {
+        return objects.stream().mapToLong(RemoteObject::size).sum();
+    }
+
+    /** Whether a change fits this manifest. One that does not has no effect on any replica. */
+    public boolean accepts(ManifestChange change) {
+        if (change instanceof ManifestChange.Uploaded uploaded) {
+            long base = uploaded.object().baseOffset();
+            return base == endOffset || (base > endOffset && base <= uploaded.logStartOffset());
+        } else if (change instanceof ManifestChange.LocalStart start) {
+            return start.offset() > localStartOffset && start.offset() <= endOffset;
+        } else if (change instanceof ManifestChange.Cleared cleared) {
+            return cleared.logStartOffset() >= localStartOffset;
+        }
+        return true;
+    }
+
+    /**
+     * The manifest after the entry at an index. An entry that this one reflects already changes nothing: a follower gets the leader's
+     * newest manifest with a snapshot, and then the entries that led to it.
+     */
+    public Manifest apply(long entryIndex, ManifestChange change) {
+        if (entryIndex <= index) {
+            return this;
+        } else if (!accepts(change)) {
+            return new Manifest(entryIndex, objects, epochs, endOffset, localStartOffset);
+        } else if (change instanceof ManifestChange.Uploaded uploaded) {
+            return with(entryIndex, uploaded);
+        } else if (change instanceof ManifestChange.LocalStart start) {
+            return new Manifest(entryIndex, objects, epochs, endOffset, start.offset());
+        } else if (change instanceof ManifestChange.Deleted deleted) {
+            return without(entryIndex, deleted.offset());
+        }
+        return new Manifest(entryIndex, List.of(), List.of(), localStartOffset, localStartOffset);
+    }
+
+    private Manifest with(long entryIndex, ManifestChange.Uploaded uploaded) {
+        RemoteObject object = uploaded.object();
+        List<RemoteObject> more = new ArrayList<>(objects);
+        Origin last =
+                isEmpty() ? object.origin() : objects.get(objects.size() - 1).origin();
+        more.add(last.equals(object.origin()) ? object.withOrigin(last) : object);
+        List<EpochStart> moreEpochs = new ArrayList<>(epochs);
+        for (EpochStart start : uploaded.epochs()) {
+            if (moreEpochs.isEmpty()
+                    || start.epoch() > moreEpochs.get(moreEpochs.size() - 1).epoch()) {
+                moreEpochs.add(start);
+            }
+        }
+        return new Manifest(entryIndex, more, moreEpochs, object.endOffset(), localStartOffset);
+    }
+
+    private Manifest without(long entryIndex, long offset) {
+        List<RemoteObject> rest = from(offset);
+        int firstEpoch = rest.isEmpty() ? epochs.size() : 0;
+        while (firstEpoch + 1 < epochs.size()
+                && epochs.get(firstEpoch + 1).offset() <= rest.get(0).baseOffset()) {
+            firstEpoch++;
+        }
+        return new Manifest(entryIndex, rest, epochs.subList(firstEpoch, epochs.size()), endOffset, localStartOffset);
+    }
+
+    private int countBelow(long offset) {
+        int low = 0;
+        int high = objects.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (objects.get(middle).endOffset() <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+}

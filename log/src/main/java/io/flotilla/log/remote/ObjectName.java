@@ -1,0 +1,41 @@
+package io.flotilla.log.remote;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The last part of an object's key: {@code BASE-END-TERM-NONCE.records}. Names sort by offset. No name is written twice, because the
+ * term tells leaders apart and the nonce the attempts of one leader.
+ *
+ * @param baseOffset offset of the first record
+ * @param endOffset offset after the last record
+ * @param term the term of the leader that uploaded the object
+ * @param nonce a random number
+ */
+public record ObjectName(long baseOffset, long endOffset, int term, long nonce) {
+    private static final Pattern FORM = Pattern.compile("(\\d{20})-(\\d{20})-(\\d{1,10})-([0-9a-f]{16})\\.records");
+
+    /** Reads a name; empty if it is not that of an object with records. */
+    public static Optional<ObjectName> parse(String name) {
+        Matcher parts = FORM.matcher(name);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new ObjectName(
+                    Long.parseLong(parts.group(1)),
+                    Long.parseLong(parts.group(2)),
+                    Integer.parseInt(parts.group(3)),
+                    Long.parseUnsignedLong(parts.group(4), 16)));
+        } catch (NumberFormatException outOfRange) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return String.format(Locale.ROOT, "%020d-%020d-%d-%016x.records", baseOffset, endOffset, term, nonce);
+    }
+}

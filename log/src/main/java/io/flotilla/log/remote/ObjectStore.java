@@ -1,0 +1,77 @@
+package io.flotilla.log.remote;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The port to an object store such as S3. Keys are relative to the configured bucket and prefix, with {@code /} between their parts.
+ *
+ * <p>Every method blocks, so never call one on an event loop. Implementations are thread-safe. A call that fails may still have taken
+ * effect, or may do so later.
+ */
+public interface ObjectStore extends AutoCloseable {
+    /** The most keys in one page of {@link #list} and in one {@link #delete}. */
+    int MAX_KEYS = 1_000;
+
+    /** Stores an object, or replaces it. Readers see all of it or nothing, and it is durable on return. */
+    void put(String key, Content content) throws ObjectStoreException;
+
+    /**
+     * Reads a range of an object.
+     *
+     * @return {@code length} bytes, or fewer if the object ends first
+     * @throws ObjectStoreException of kind {@code NOT_FOUND} if there is no such object
+     */
+    ByteBuffer get(String key, long position, int length) throws ObjectStoreException;
+
+    /**
+     * Lists the objects whose keys start with a prefix, in the order of their keys.
+     *
+     * @param after only keys that sort after this one; empty for the first page
+     */
+    Page list(String prefix, String after) throws ObjectStoreException;
+
+    /** Deletes up to {@link #MAX_KEYS} objects. A missing object is no error. */
+    void delete(List<String> keys) throws ObjectStoreException;
+
+    @Override
+    default void close() {}
+
+    /** The bytes of an object. A store may read them more than once, to sign a request or to retry it. */
+    interface Content {
+        /** The number of bytes. */
+        long length();
+
+        /** A new stream from the first byte. */
+        InputStream open() throws IOException;
+
+        /** Content from an array, which must not change afterwards. */
+        static Content of(byte[] bytes) {
+            return new Content() {
+                @Override
+                public long length() {
+                    return bytes.length;
+                }
+
+                @Override
+                public InputStream open() {
+                    return new ByteArrayInputStream(bytes);
+                }
+            };
+        }
+    }
+
+    /** A listed object and its size in bytes. */
+    record Listed(String key, long size) {}
+
+    /** One page of a listing. If more objects follow, it is not empty. */
+    record Page(List<Listed> objects, boolean hasMore) {
+        /** The key after which the next page starts. */
+        public String lastKey() {
+            return objects.get(objects.size() - 1).key();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.flotilla.log.remote;
+
+/**
+ * One entry of a {@link Manifest}: an object that holds whole batches of a range of offsets, followed by their indexes. It takes 80
+ * bytes of heap, because the entries of a manifest share their origin.
+ *
+ * @param baseOffset offset of the first record
+ * @param endOffset offset after the last record
+ * @param term the term of the leader that uploaded it; its batches may be of earlier terms
+ * @param nonce the random part of its name
+ * @param size bytes of the whole object
+ * @param indexBytes bytes at the end of the object that hold its indexes; a reader gets them with one ranged read
+ * @param maxTimestamp the largest timestamp of its records, or -1
+ * @param uploadedMs when it was uploaded; retention counts from here if no record has a timestamp
+ */
+public record RemoteObject(
+        Origin origin,
+        long baseOffset,
+        long endOffset,
+        int term,
+        long nonce,
+        long size,
+        int indexBytes,
+        long maxTimestamp,
+        long uploadedMs) {
+    public RemoteObject {
+        if (baseOffset < 0 || endOffset <= baseOffset || indexBytes < 0 || size < indexBytes) {
+            throw new IllegalArgumentException("Invalid object: offsets " + baseOffset + " to " + endOffset + ", "
+                    + size + " bytes, " + indexBytes + " of them indexes");
+        }
+    }
+
+    public ObjectName name() {
+        return new ObjectName(baseOffset, endOffset, term, nonce);
+    }
+
+    /** Its key in the {@link ObjectStore}. */
+    public String key() {
+        return origin.prefix() + name();
+    }
+
+    /** The time from which {@code retention.ms} counts. */
+    public long newestMs() {
+        return maxTimestamp >= 0 ? maxTimestamp : uploadedMs;
+    }
+
+    RemoteObject withOrigin(Origin shared) {
+        return new RemoteObject(shared, baseOffset, endOffset, term, nonce, size, indexBytes, maxTimestamp, uploadedMs);
+    }
+}
