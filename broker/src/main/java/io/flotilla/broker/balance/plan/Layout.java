@@ -28,6 +28,9 @@ final class Layout {
     private final int[] available;
     private final boolean hasRacks;
     private final Part[] parts;
+    /** By partition, a bit for each broker, modulo 64, that has held it. It answers most calls of {@link #holds} without a cache miss. */
+    private final long[] brokerBits;
+
     private final List<Topic> topics = new ArrayList<>();
     /** The partitions that a step has changed, with the reason of the first such step. */
     private final Map<Integer, Reason> changed = new LinkedHashMap<>();
@@ -71,6 +74,7 @@ final class Layout {
         this.maxMoves = maxMoves;
         this.nodes = new Node[cluster.brokers().size()];
         this.parts = new Part[cluster.partitions().size()];
+        this.brokerBits = new long[parts.length];
         this.available = IntStream.range(0, nodes.length)
                 .filter(broker -> cluster.brokers().get(broker).isAvailable())
                 .toArray();
@@ -189,7 +193,7 @@ final class Layout {
     }
 
     boolean holds(int broker, int partition) {
-        return position(parts[partition].replicas, broker) != NONE;
+        return (brokerBits[partition] & (1L << broker)) != 0 && position(parts[partition].replicas, broker) != NONE;
     }
 
     /** How many replicas of a partition, without that on {@code except}, share a rack with {@code broker}. */
@@ -267,6 +271,7 @@ final class Layout {
             node.hosted = Arrays.copyOf(node.hosted, 2 * node.count);
         }
         node.hosted[node.count++] = partition;
+        brokerBits[partition] |= 1L << broker;
         node.bytes += parts[partition].bytes;
         parts[partition].topic.replicas[broker]++;
     }

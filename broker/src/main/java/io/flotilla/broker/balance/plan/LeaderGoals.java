@@ -49,8 +49,8 @@ final class LeaderGoals {
     }
 
     private boolean mayPass(int partition, int from, int to) {
-        return layout.preferred(partition) == from
-                && layout.holds(to, partition)
+        return layout.holds(to, partition)
+                && layout.preferred(partition) == from
                 && layout.isSettled(partition)
                 && layout.usage(to, 0) <= 1;
     }

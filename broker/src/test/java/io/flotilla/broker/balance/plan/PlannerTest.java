@@ -11,6 +11,9 @@ import static io.flotilla.broker.balance.plan.Clusters.perLeader;
 import static io.flotilla.broker.balance.plan.Clusters.roundRobin;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.flotilla.broker.balance.plan.Plan.Move;
 import io.flotilla.broker.balance.plan.Plan.Reason;
 import io.flotilla.broker.balance.plan.Plan.Transfer;
@@ -175,10 +178,11 @@ class PlannerTest {
                 .isEmpty();
     }
 
-    /** Prints the time, which docs/balancing.md reports. */
-    @Test
+    /** Prints the processor time that planning takes. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
     @Tag("full")
-    void plansFor100BrokersAnd200000Replicas() {
+    void plansFor100BrokersAnd200000Replicas(int racks) {
         SplittableRandom random = new SplittableRandom(1);
         List<PartitionLoad> partitions = new ArrayList<>();
         for (int i = 0; i < 66_667; i++) {
@@ -187,20 +191,24 @@ class PlannerTest {
             long bytes = random.nextLong(GIB << (i / 100 % 5));
             partitions.add(partition(i / 100, i % 100, replicas, bytes, bytes >> 14, false));
         }
-        ClusterLoad cluster = new ClusterLoad(brokers(100, 4), partitions);
+        ClusterLoad cluster = new ClusterLoad(brokers(100, racks), partitions);
 
-        long start = System.nanoTime();
+        long start = cpuNanos();
         Plan plan = plan(cluster);
-        long planned = System.nanoTime();
+        long planned = cpuNanos();
         Plan next = Planner.plan(cluster, new Planner.Scope(true, 20, 0));
         System.out.printf(
                 "All %d moves in %d ms, the next %d in %d ms%n",
                 plan.moves().size(),
                 (planned - start) / 1_000_000,
                 next.moves().size(),
-                (System.nanoTime() - planned) / 1_000_000);
+                (cpuNanos() - planned) / 1_000_000);
 
         assertThat(perBroker(after(cluster, plan), p -> 1)).allMatch(count -> count >= 1_900 && count <= 2_100);
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     private static Plan plan(ClusterLoad cluster) {
