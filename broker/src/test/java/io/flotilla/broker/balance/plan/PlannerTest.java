@@ -11,18 +11,18 @@ import static io.flotilla.broker.balance.plan.Clusters.perLeader;
 import static io.flotilla.broker.balance.plan.Clusters.roundRobin;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.management.ManagementFactory;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.flotilla.broker.balance.plan.Plan.Move;
 import io.flotilla.broker.balance.plan.Plan.Reason;
 import io.flotilla.broker.balance.plan.Plan.Transfer;
 import io.flotilla.wire.message.BrokerState;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PlannerTest {
     private static final int SEEDS = Integer.getInteger("flotilla.planner.seeds", 500);
