@@ -3,10 +3,12 @@ package io.flotilla.cli;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Fetcher;
 import io.flotilla.client.GroupMember;
+import io.flotilla.client.GroupReader;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.KafkaClient;
 import io.flotilla.client.Offsets;
 import io.flotilla.client.Position;
+import io.flotilla.client.ShareMember;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.Topics;
 import io.flotilla.wire.record.Record;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Print the records of topics: those to come, unless told where to begin. Ends with Ctrl-C, or as asked.",
             "With --group, as a member of a consumer group: from where the group stopped, and committing offsets.",
+            "With --share, as a member of a share group, which accepts each record once it is printed.",
             "While no cluster answers it waits, and says so."
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -78,6 +81,13 @@ final class ConsumeCommand implements Runnable {
             paramLabel = "ID",
             description = "Join this consumer group.")
     private String group;
+
+    @Option(
+            names = "--share",
+            paramLabel = "ID",
+            description =
+                    "Join this share group. A new one starts at the end, unless `group seek` or `group alter` says otherwise.")
+    private String share;
 
     @Option(
             names = {"--isolation", "--isolation-level"},
@@ -133,7 +143,9 @@ final class ConsumeCommand implements Runnable {
         lastPrinted = System.nanoTime();
         try (KafkaClient client = cluster.connect(this::waitOn)) {
             if (group != null) {
-                readInGroup(client);
+                readInGroup(new GroupMember(client, group, topics, isolation, start(), this::warn));
+            } else if (share != null) {
+                readInGroup(new ShareMember(client, share, topics, this::wanted, this::warn));
             } else {
                 readAlone(client);
             }
@@ -165,6 +177,18 @@ final class ConsumeCommand implements Runnable {
 
     private void checkUsage() {
         Usage usage = new Usage(spec);
+        usage.requireAtMostOne("--group", "--share");
+        usage.require(
+                share == null
+                        || usage.given(
+                                        "--from-beginning",
+                                        "--from-time",
+                                        "--last",
+                                        "--partition",
+                                        "--until-end",
+                                        "--isolation")
+                                == 0,
+                "A share group decides what its members read. Set that with `flotilla group seek` and `flotilla group alter`.");
         usage.require(offset == null || partition != null, "--offset needs --partition");
         usage.requireAtMostOne("--offset", "--from-beginning", "--from-time", "--last");
         usage.requireAtMostOne("--format", "--json");
@@ -199,8 +223,12 @@ final class ConsumeCommand implements Runnable {
         return fromBeginning ? new Position.Start() : new Position.End();
     }
 
-    private void readInGroup(KafkaClient client) {
-        try (GroupMember member = new GroupMember(client, group, topics, isolation, start(), this::warn);
+    private long wanted() {
+        return maxMessages == null ? Long.MAX_VALUE : maxMessages - printed;
+    }
+
+    private void readInGroup(GroupReader member) {
+        try (member;
                 PatientOutput patient = new PatientOutput(stdout, member::stayAlive)) {
             out = new BufferedOutputStream(patient);
             member.ensureJoined();

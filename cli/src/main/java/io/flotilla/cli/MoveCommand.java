@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         name = "move",
         description = {
             "Move a partition's replicas to other brokers, or cancel its move.",
-            "The partition stays available. New replicas catch up before old ones leave."
+            "The partition stays available. New replicas catch up before old ones leave.",
+            "The balancer then leaves the partition where you put it."
         })
 final class MoveCommand implements Runnable {
     private static final long POLL_MS = 250;

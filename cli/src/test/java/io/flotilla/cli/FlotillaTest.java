@@ -83,6 +83,8 @@ class FlotillaTest extends CommandFixture {
             produce t --keep-partitions              | --keep-partitions needs --json
             consume t --last 3 --from-time 1h        | exclude each other
             consume t --json -f %k                   | exclude each other
+            consume t --share s --group g            | exclude each other
+            consume t --share s --from-beginning     | flotilla group seek
             consume t --until-end                    | --until-end needs
             transaction                              | Say what to do: list, describe or abort.
             transaction list --state open            | 'open' is not a state; use Empty, Ongoing,

@@ -2,6 +2,7 @@ package io.flotilla.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.cli.tls.CertificateAuthority;
@@ -104,6 +105,7 @@ class SecurityCommandsTest extends CommandFixture {
         String create = "user create bob --password-file " + Files.writeString(dir.resolve("password"), "first\n");
         prints("Created user bob", create);
         prints("bob    SCRAM-SHA-256,SCRAM-SHA-512", "user list");
+        printsJson("{'user':'bob','mechanisms':['SCRAM-SHA-256','SCRAM-SHA-512']}", "user list");
         fails("add --replace", create);
         fails("CLUSTER_AUTHORIZATION_FAILED", "user list", login("bob", "first"));
         Files.writeString(dir.resolve("password"), "second");
@@ -114,7 +116,7 @@ class SecurityCommandsTest extends CommandFixture {
         fails("there is no user bob", "user delete bob");
     }
 
-    private void acls() {
+    private void acls() throws IOException {
         prints("DESCRIBE_CONFIGS", "acl create --user bob --topic or --prefixed --operation read,DescribeConfigs");
         prints("DENY", "acl create --user bob --topic orders --operation all --deny");
         prints("PREFIXED", "acl list --topic orders");
@@ -122,12 +124,14 @@ class SecurityCommandsTest extends CommandFixture {
         prints("READ", "acl delete --user bob");
         prints("DENY", "acl list");
         assertThat(out().lines()).hasSize(2);
+        printsJson("'principal':'User:bob','permission':'DENY','operation':'ALL'", "acl list");
         fails("no ACL matches", "acl delete --user bob");
     }
 
-    private void quotas() {
+    private void quotas() throws IOException {
         prints("Set", "quota create --user bob --default-client-id producer_byte_rate=10485760 request_percentage=2.5");
         prints("user=bob,client-id=<default>  producer_byte_rate  10485760", "quota list");
+        printsJson("{'client-id':null,'user':'bob'},'quota':'producer_byte_rate','value':10485760}", "quota list");
         fails("no such quota", "quota delete --user bob");
         prints("Deleted producer_byte_rate for", "quota delete --user bob --default-client-id producer_byte_rate");
         prints("2.5", "quota list --user bob");
@@ -137,6 +141,12 @@ class SecurityCommandsTest extends CommandFixture {
     private void prints(String output, String command, String... overrides) {
         assertThat(run(command, overrides)).as(err()).isZero();
         assertThat(out()).contains(output);
+    }
+
+    /** Single quotes in the expected part stand for double ones. */
+    private void printsJson(String part, String command) throws IOException {
+        assertThat(run(command + " --json")).as(err()).isZero();
+        assertThat(new ObjectMapper().readTree(out()).toString()).contains(part.replace('\'', '"'));
     }
 
     private void fails(String message, String command, String... overrides) {

@@ -71,7 +71,7 @@ final class ConsumerProtocol {
     /** Like {@link #assignment(byte[])}, as one list. */
     static List<TopicPartition> assignedPartitions(byte[] bytes) {
         return assignment(bytes).entrySet().stream()
-                .flatMap(topic -> topic.getValue().stream().map(number -> new TopicPartition(topic.getKey(), number)))
+                .flatMap(topic -> TopicPartition.all(topic.getKey(), topic.getValue()))
                 .toList();
     }
 

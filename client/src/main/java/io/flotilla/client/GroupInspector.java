@@ -1,5 +1,7 @@
 package io.flotilla.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.flotilla.client.Group.Member;
 import io.flotilla.client.Group.Progress;
 import io.flotilla.client.Memberships.Membership;
@@ -57,12 +59,19 @@ final class GroupInspector {
         if (memberships.isEmpty()) {
             return false;
         }
-        List<String> existing = memberships.stream().map(Membership::group).toList();
-        Map<String, SortedMap<TopicPartition, Long>> committed =
-                new CommittedOffsets(client, coordinator).readAll(existing, directory);
-        for (Membership membership : memberships) {
-            Map<TopicPartition, Long> offsets = committed.getOrDefault(membership.group(), new TreeMap<>());
-            found.put(membership.group(), new Found(type, membership, offsets, Map.of()));
+        Map<String, Membership> byId = new TreeMap<>();
+        memberships.forEach(membership -> byId.put(membership.group(), membership));
+        List<String> existing = List.copyOf(byId.keySet());
+        if (type == GroupType.SHARE) {
+            new ShareOffsets(client, coordinator)
+                    .readAll(existing)
+                    .forEach((id, figures) -> found.put(
+                            id, new Found(type, requireNonNull(byId.get(id)), figures.starts(), figures.lags())));
+        } else {
+            new CommittedOffsets(client, coordinator)
+                    .readAll(existing, directory)
+                    .forEach((id, offsets) ->
+                            found.put(id, new Found(type, requireNonNull(byId.get(id)), offsets, Map.of())));
         }
         return true;
     }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * A member of a consumer group that reads some topics, by the classic protocol: join, sync, heartbeats between polls, commits
  * every second. Elected leader, it assigns partitions by range. For one thread.
  */
-public final class GroupMember implements AutoCloseable {
+public final class GroupMember implements GroupReader {
     private static final int SESSION_TIMEOUT_MS = 10_000;
     private static final int REBALANCE_TIMEOUT_MS = 30_000;
     private static final long HEARTBEAT_MS = 2_000;
@@ -70,6 +70,7 @@ public final class GroupMember implements AutoCloseable {
     }
 
     /** Joins the group, unless this is a member in good standing. Takes as long as the group's rebalance. */
+    @Override
     public void ensureJoined() {
         if (!joined) {
             client.retrying(() -> {
@@ -83,6 +84,7 @@ public final class GroupMember implements AutoCloseable {
      * Joins where needed, keeps the membership alive, and hands over what came. What earlier polls handed over may be committed
      * now: whoever polls again is done with it.
      */
+    @Override
     public void poll(Fetcher.RecordHandler handler) {
         ensureJoined();
         keepUp();
@@ -92,6 +94,7 @@ public final class GroupMember implements AutoCloseable {
     }
 
     /** Keeps the membership alive while what a poll handed over takes long. Whether to join anew is for the next poll. */
+    @Override
     public void stayAlive() {
         long now = System.nanoTime();
         if (joined && millisSince(lastHeartbeat, now) >= HEARTBEAT_MS) {
@@ -259,6 +262,7 @@ public final class GroupMember implements AutoCloseable {
      * Commits all that was handed over; for the end, as polls commit by themselves. In the middle of a rebalance it may be
      * refused; then the next owner hands these records over again.
      */
+    @Override
     public void commit() {
         try {
             if (joined) {

@@ -1,10 +1,18 @@
 package io.flotilla.client;
 
 import io.flotilla.client.Group.Member;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
+import io.flotilla.wire.message.ConsumerGroupDescribeResponse;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeGroupsResponse;
+import io.flotilla.wire.message.ShareGroupDescribeRequest;
+import io.flotilla.wire.message.ShareGroupDescribeResponse;
+import io.flotilla.wire.message.StreamsGroupDescribeRequest;
+import io.flotilla.wire.message.StreamsGroupDescribeResponse;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +24,12 @@ record Memberships(KafkaClient client, int coordinator) {
 
     /** Describes those of the groups that exist with this type. */
     List<Membership> describe(GroupType type, List<String> ids) {
-        return type == GroupType.CLASSIC ? classic(ids) : List.of();
+        return switch (type) {
+            case CLASSIC -> classic(ids);
+            case CONSUMER -> client.offers(coordinator, ApiKey.CONSUMER_GROUP_DESCRIBE) ? consumer(ids) : List.of();
+            case SHARE -> client.offers(coordinator, ApiKey.SHARE_GROUP_DESCRIBE) ? share(ids) : List.of();
+            case STREAMS -> client.offers(coordinator, ApiKey.STREAMS_GROUP_DESCRIBE) ? streams(ids) : List.of();
+        };
     }
 
     private List<Membership> classic(List<String> ids) {
@@ -37,12 +50,95 @@ record Memberships(KafkaClient client, int coordinator) {
                 .toList();
     }
 
+    private List<Membership> consumer(List<String> ids) {
+        return client
+                .call(coordinator, new ConsumerGroupDescribeRequest(ids, false), ConsumerGroupDescribeResponse.class)
+                .groups()
+                .stream()
+                .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))
+                .map(group -> new Membership(
+                        group.groupId(),
+                        group.groupState(),
+                        ConsumerProtocol.TYPE,
+                        group.members().stream().map(Memberships::member).toList()))
+                .toList();
+    }
+
+    private List<Membership> share(List<String> ids) {
+        return client
+                .call(coordinator, new ShareGroupDescribeRequest(ids, false), ShareGroupDescribeResponse.class)
+                .groups()
+                .stream()
+                .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))
+                .map(group -> new Membership(
+                        group.groupId(),
+                        group.groupState(),
+                        "share",
+                        group.members().stream().map(Memberships::member).toList()))
+                .toList();
+    }
+
+    private List<Membership> streams(List<String> ids) {
+        return client
+                .call(coordinator, new StreamsGroupDescribeRequest(ids, false), StreamsGroupDescribeResponse.class)
+                .groups()
+                .stream()
+                .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))
+                .map(group -> new Membership(
+                        group.groupId(),
+                        group.groupState(),
+                        "streams",
+                        group.members().stream()
+                                .map(member -> member(member, group.topology()))
+                                .toList()))
+                .toList();
+    }
+
     private static Member member(DescribeGroupsResponse.Member member, String protocol) {
         List<TopicPartition> assignment = protocol.equals(ConsumerProtocol.TYPE)
                 ? ConsumerProtocol.assignedPartitions(member.memberAssignment())
                 : List.of();
         return new Member(
                 member.memberId(), member.groupInstanceId(), member.clientId(), member.clientHost(), assignment);
+    }
+
+    private static Member member(ConsumerGroupDescribeResponse.Member member) {
+        List<TopicPartition> assignment = member.assignment().topicPartitions().stream()
+                .flatMap(topic -> TopicPartition.all(topic.topicName(), topic.partitions()))
+                .sorted()
+                .toList();
+        return new Member(member.memberId(), member.instanceId(), member.clientId(), member.clientHost(), assignment);
+    }
+
+    private static Member member(ShareGroupDescribeResponse.Member member) {
+        List<TopicPartition> assignment = member.assignment().topicPartitions().stream()
+                .flatMap(topic -> TopicPartition.all(topic.topicName(), topic.partitions()))
+                .sorted()
+                .toList();
+        return new Member(member.memberId(), null, member.clientId(), member.clientHost(), assignment);
+    }
+
+    private static Member member(
+            StreamsGroupDescribeResponse.Member member, StreamsGroupDescribeResponse.@Nullable Topology topology) {
+        List<TopicPartition> assignment = member.assignment().activeTasks().stream()
+                .flatMap(tasks -> inputs(topology, tasks.subtopologyId())
+                        .flatMap(topic -> TopicPartition.all(topic, tasks.partitions())))
+                .sorted()
+                .toList();
+        return new Member(member.memberId(), member.instanceId(), member.clientId(), member.clientHost(), assignment);
+    }
+
+    /** The topics that the tasks of a subtopology read. */
+    private static Stream<String> inputs(StreamsGroupDescribeResponse.@Nullable Topology topology, String id) {
+        if (topology == null || topology.subtopologies() == null) {
+            return Stream.empty();
+        }
+        return topology.subtopologies().stream()
+                .filter(subtopology -> subtopology.subtopologyId().equals(id))
+                .flatMap(subtopology -> Stream.concat(
+                        subtopology.sourceTopics().stream(),
+                        subtopology.repartitionSourceTopics().stream()
+                                .map(StreamsGroupDescribeResponse.TopicInfo::name)));
     }
 
     /** UNSUPPORTED_VERSION means that the cluster has this type of group switched off. */

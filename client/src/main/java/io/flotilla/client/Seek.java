@@ -48,8 +48,13 @@ public final class Seek {
             throw ClientException.fatal("group " + group.id() + " has members; stop them first");
         }
         client.retry(() -> {
-            TopicDirectory directory = TopicDirectory.covering(client, targets.keySet());
-            new CommittedOffsets(client, client.coordinator(group.id())).commit(group.id(), -1, "", targets, directory);
+            int coordinator = client.coordinator(group.id());
+            if (group.type() == GroupType.SHARE) {
+                new ShareOffsets(client, coordinator).reset(group.id(), targets);
+            } else {
+                TopicDirectory directory = TopicDirectory.covering(client, targets.keySet());
+                new CommittedOffsets(client, coordinator).commit(group.id(), -1, "", targets, directory);
+            }
         });
     }
 }

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** A partition of a topic, ordered by the topic's name and then by number. */
@@ -15,6 +16,10 @@ import org.jspecify.annotations.NullMarked;
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    static Stream<TopicPartition> all(String topic, List<Integer> numbers) {
+        return numbers.stream().map(number -> new TopicPartition(topic, number));
+    }
 
     /** Nests partitions as requests do: one {@code T} for each topic, with one {@code P} for each of its partitions. */
     static <T, P> List<T> nest(

@@ -4,8 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code flotilla group}, and {@code consume} as a member, on a real cluster. */
 @ExtendWith(SharedCluster.class)
@@ -41,14 +50,17 @@ final class GroupCommandsTest {
         assertThat(cli.failure("group delete cli-seek")).contains("does not exist");
     }
 
-    @Test
-    void aGroupWithMembersIsDescribedButNotChanged() throws Exception {
-        String name = "cli-busy";
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aGroupIsChangedOnlyOnceItsMembersHaveLeft(String type) {
+        String name = "cli-busy-" + type;
         createWithRecords(name);
-        try (PollingMember member = PollingMember.of(clients, name, name, Map.of("client.id", "reader"))) {
+        try (PollingMember member =
+                PollingMember.of(clients, name, name, Map.of("client.id", "reader", "group.protocol", type))) {
             Await.until("it has the partition", () -> member.assignment().size() == 1);
 
             JsonNode group = cli.json("group describe " + name);
+            assertThat(group.get("type").asText()).isEqualTo(type);
             assertThat(group.at("/members/0/assignment/0/topic").asText()).isEqualTo(name);
             assertThat(group.at("/partitions/0/members/0")).isEqualTo(group.at("/members/0/member"));
             assertThat(cli.out("group describe --members " + name))
@@ -56,6 +68,56 @@ final class GroupCommandsTest {
             assertThat(cli.failure("group seek --to-start " + name)).contains("has members; stop them first");
             assertThat(cli.failure("group delete " + name)).contains("has members; stop them first");
         }
+        cli.out("group seek --to-offset 1 --topic " + name + " " + name);
+        assertThat(cli.out("group list --lag --type " + type))
+                .containsPattern(name + " +Empty +consumer +" + type + " +0 +2\n");
+        cli.out("group delete " + name);
+    }
+
+    @Test
+    void aShareGroupGetsEachRecordOnceUntilItIsMovedBack() {
+        createWithRecords("cli-queue");
+        cli.out("group seek cli-queue --create share --topic cli-queue --to-start");
+
+        assertThat(cli.out("consume cli-queue --share cli-queue -n 1")).isEqualTo("a\n");
+        assertThat(cli.out("group describe cli-queue"))
+                .contains("members 0  type share")
+                .containsPattern("cli-queue +0 +1 +3 +2 +0\n");
+        assertThat(cli.out("consume cli-queue --share cli-queue -n 2")).isEqualTo("b\nc\n");
+        assertThat(cli.out("group list --lag --type share")).containsPattern("cli-queue +Empty +share +share +0 +0\n");
+
+        cli.out("group seek cli-queue --to-offset 2");
+        assertThat(cli.out("consume cli-queue --share cli-queue -n 1")).isEqualTo("c\n");
+        assertThat(cli.failure("group seek cli-queue --create consumer -t cli-queue --to-end"))
+                .contains("exists as a share group");
+        cli.out("group delete cli-queue");
+        assertThat(cli.out("group list")).doesNotContain("cli-queue");
+    }
+
+    @Test
+    @Tag("full")
+    void aStreamsGroupShowsTheInputsOfItsTasks() {
+        String name = "cli-streams";
+        createWithRecords(name);
+        Properties settings = new Properties();
+        settings.put("bootstrap.servers", clients.bootstrap());
+        settings.put("application.id", name);
+        settings.put("group.protocol", "streams");
+        settings.put("commit.interval.ms", "100");
+        settings.put("state.dir", TestDirectory.empty(name).toString());
+        StreamsBuilder topology = new StreamsBuilder();
+        topology.stream(name, Consumed.with(Serdes.String(), Serdes.String())).foreach((key, value) -> {});
+        try (KafkaStreams streams = new KafkaStreams(topology.build(), settings)) {
+            streams.start();
+            Await.untilAsserted(() -> assertThat(cli.out("group list --lag --type streams"))
+                    .containsPattern(name + " +Stable +streams +streams +1 +0\n"));
+            assertThat(cli.out("group describe --members " + name)).contains("type streams", name + "-0\n");
+            streams.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+        }
+        Await.untilAsserted(() -> assertThat(cli.out("group describe " + name)).contains("members 0"));
+        cli.out("group seek --to-start " + name);
+        assertThat(cli.json("group describe " + name).get("lag")).hasToString("3");
+        cli.out("group delete " + name);
     }
 
     @Test

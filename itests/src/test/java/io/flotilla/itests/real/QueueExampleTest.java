@@ -1,0 +1,66 @@
+package io.flotilla.itests.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Runs the queue example of {@code docs/groups.md} as the page has it: the setup, the worker, and the commands after it. */
+@Tag("full")
+@ExtendWith(SharedCluster.class)
+final class QueueExampleTest {
+    private static final Pattern BLOCK = Pattern.compile("(?s)```\\w+\\n(.*?)```");
+    private static final Pattern STEP =
+            Pattern.compile("(?m)^\\$ (?:printf '(.*)' \\| )?bin/flotilla (.*)\\n((?:[^$].*\\n)*)");
+
+    @Test
+    void theWorkerFinishesTheJobsAndTheBadOneBecomesADeadLetter(Clients clients) throws Exception {
+        String page = Files.readString(Path.of("..", "docs", "groups.md"));
+        List<String> blocks = BLOCK.matcher(page.substring(page.indexOf("## A queue")))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        Path directory = TestDirectory.empty("queue-example");
+        Path output = directory.resolve("output");
+
+        play(blocks.get(0), clients, false);
+        Process worker = start(blocks.get(1).replace("127.0.0.1:9092", clients.bootstrap()), directory, output);
+        try {
+            Await.untilAsserted(
+                    () -> assertThat(Files.readString(output)).contains("2 squared is 4", "3 squared is 9"));
+            Await.untilAsserted(() -> play(blocks.get(2), clients, true));
+        } finally {
+            worker.destroyForcibly().waitFor();
+        }
+    }
+
+    private static void play(String transcript, Clients clients, boolean checksOutput) {
+        Matcher step = STEP.matcher(transcript);
+        int steps = 0;
+        for (; step.find(); steps++) {
+            String input = step.group(1) == null ? "" : step.group(1).replace("\\n", "\n");
+            String printed = new Cli(clients).reading(input).out(step.group(2).replace("'", ""));
+            if (checksOutput) {
+                assertThat(printed).isEqualTo(step.group(3));
+            }
+        }
+        assertThat(transcript.lines().filter(line -> line.startsWith("$ ")))
+                .isNotEmpty()
+                .hasSize(steps);
+    }
+
+    private static Process start(String source, Path directory, Path output) throws IOException {
+        Path file = Files.writeString(directory.resolve("Worker.java"), source);
+        return new ProcessBuilder(KafkaToolsTest.tool(file.toString()).words())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+    }
+}
