@@ -14,8 +14,13 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 final class SharedCluster implements ParameterResolver, AfterAllCallback {
     private static final Namespace NAMESPACE = Namespace.create(SharedCluster.class);
-    private static final Map<String, String> PROPERTIES =
-            Map.of("share.coordinator.state.topic.num.partitions", "5", "transaction.state.log.num.partitions", "5");
+    private static final Map<String, String> PROPERTIES = Map.of(
+            "group.streams.heartbeat.interval.ms",
+            "500",
+            "share.coordinator.state.topic.num.partitions",
+            "5",
+            "transaction.state.log.num.partitions",
+            "5");
 
     private static ProcessCluster cluster(ExtensionContext context) {
         return context.getRoot()

@@ -109,7 +109,7 @@ final class StreamsGroupsTest {
                 second.kill();
                 load.awaitProgress("without the second instance", first);
                 load.assertExactOutput();
-                assertThat(describe(clients, app).groupState()).isEqualTo(GroupState.STABLE);
+                Await.until("the group is stable", () -> describe(clients, app).groupState() == GroupState.STABLE);
             }
             cluster.assertNoLeaksAndNoErrors();
         }
