@@ -56,6 +56,9 @@ final class LogAppends {
                 if (batch.isTransactional()) {
                     // A coordinator forgets a transaction once its markers are acknowledged.
                     log.writer().requireSync(state.lastIndex());
+                } else if (batch.isRaftEntry() && state.manifest().isUsed()) {
+                    // Objects are deleted once a log start commits, so it must survive a power loss.
+                    log.writer().requireSync(state.lastIndex());
                 }
                 run.end = cursor.position() + batch.sizeInBytes();
             }

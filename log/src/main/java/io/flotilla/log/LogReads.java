@@ -98,7 +98,7 @@ final class LogReads {
 
     CompletableFuture<ReadResult> fetch(
             long offset, long limitOffset, int maxBytes, boolean atLeastOne, Content content) {
-        if (offset < log.logStartOffset() || offset > log.logEndOffset()) {
+        if (offset < log.localStartOffset() || offset > log.logEndOffset()) {
             return OUT_OF_RANGE;
         }
         // Of the last record, not what comes before the next one: that may be taken back while this waits for a file.

@@ -42,12 +42,19 @@ public final class LogRetention {
         if (offset > state.endOffset()) {
             throw new IllegalArgumentException("Log start " + offset + " after log end " + state.endOffset());
         }
+        state.advanceLogStart(offset);
+        releaseSegments();
+    }
+
+    /** The log start or the local start has moved: drops the segments below it. */
+    void releaseSegments() {
+        LogState state = log.state();
+        long offset = state.neededOffset();
         boolean allGone = offset == state.endOffset() && state.committedIndex() == state.lastIndex();
         if (allGone && offset > state.active().baseOffset() && log.isUsable()) {
             // Else the active segment would be kept with nothing in it that counts.
             log.roll();
         }
-        state.advanceLogStart(offset);
         // During a swap the file of one that goes may hold records of the next one already, which stay.
         log.compaction().afterSwap(this::removeOldSegments);
     }
@@ -63,12 +70,12 @@ public final class LogRetention {
         }
     }
 
-    /** Lets go of whole segments below the log start offset. */
+    /** Drops the whole segments below the log start and the local start. */
     void removeOldSegments() {
         if (!log.isUsable()) {
             return;
         }
-        List<Segment> removed = log.state().removeOldSegments();
+        List<Segment> removed = log.state().removeSegmentsBelow(log.state().neededOffset());
         if (!removed.isEmpty()) {
             writeSnapshot(removed);
         }

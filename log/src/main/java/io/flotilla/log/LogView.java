@@ -9,6 +9,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
@@ -49,7 +50,12 @@ public abstract class LogView {
 
     /** The objects that hold this partition's records in the object store, by committed entries. */
     public Manifest manifest() {
-        return state.manifest();
+        return state.manifest().committed();
+    }
+
+    /** Whether the log has a change of the manifest that is not committed yet. */
+    public boolean isManifestChanging() {
+        return state.manifest().hasPending();
     }
 
     /** Offset the next record will get. Below the log start offset while a follower catches up after a snapshot. */
@@ -116,7 +122,19 @@ public abstract class LogView {
 
     /** Where a leader epoch ends in this log (KIP-101, KIP-279). */
     public EpochEnd endOffsetForEpoch(int epoch) {
-        return state.termStarts().endOffset(epoch, state.endOffset());
+        EpochEnd local = state.termStarts().endOffset(epoch, state.endOffset());
+        if (local.equals(EpochEnd.UNDEFINED) || epoch >= state.termStarts().firstTerm()) {
+            return local;
+        }
+        // The segments no longer have this epoch, but the objects may.
+        int found = epoch;
+        for (EpochStart start : manifest().epochs()) {
+            if (start.epoch() > epoch) {
+                return new EpochEnd(found, Math.min(start.offset(), local.endOffset()));
+            }
+            found = start.epoch();
+        }
+        return new EpochEnd(found, local.endOffset());
     }
 
     /** The configuration in force before the first entry, then those in the log, by index. */

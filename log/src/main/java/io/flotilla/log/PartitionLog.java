@@ -208,10 +208,13 @@ public final class PartitionLog extends LogView {
 
     /** The owner knows everything up to an index to be committed. An index beyond the log's end counts as its end. */
     public void committed(long index) {
+        long needed = state().neededOffset();
         state().committed(index);
         long start = state().takeLogStart();
         if (start > state().logStartOffset()) {
             retention.advanceLogStart(start);
+        } else if (state().neededOffset() > needed) {
+            retention.releaseSegments();
         }
         snapshots.writeCommitted(state().committedIndex(), writer);
         settle();

@@ -18,6 +18,7 @@ import io.flotilla.log.model.LogFailedException;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.snapshot.CompactionMarks;
 import io.flotilla.log.snapshot.SegmentState;
 import io.flotilla.log.snapshot.Snapshot;
@@ -320,7 +321,8 @@ final class CrashWorkload {
                         terms,
                         List.of(new Configuration(0, new byte[] {42})),
                         new ProducerState(),
-                        CompactionMarks.NONE)
+                        CompactionMarks.NONE,
+                        Manifest.EMPTY)
                 .encode());
         versions.add(model.copy());
         model.clear();

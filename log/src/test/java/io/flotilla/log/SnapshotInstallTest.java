@@ -11,6 +11,7 @@ import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.LogSnapshot;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.snapshot.CompactionMarks;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
@@ -265,7 +266,8 @@ class SnapshotInstallTest {
                         terms,
                         List.of(new Configuration(0, new byte[] {42})),
                         new ProducerState(),
-                        CompactionMarks.NONE)
+                        CompactionMarks.NONE,
+                        Manifest.EMPTY)
                 .encode();
     }
 }

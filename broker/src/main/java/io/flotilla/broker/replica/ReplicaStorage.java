@@ -7,6 +7,7 @@ import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.LogSnapshot;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.remote.ManifestCodec;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
 import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.host.GroupStorage;
@@ -224,6 +225,11 @@ public final class ReplicaStorage implements GroupStorage {
         return switch (entry.type()) {
             case LEADER_CHANGE -> EntryRef.single(index, term, EntryKind.LEADER_CHANGE, size);
             case LOG_START -> EntryRef.single(index, term, EntryKind.CONTROL, size);
+            case MANIFEST -> {
+                // Refused here, before the log has changed, if it is malformed.
+                ManifestCodec.decode(entry.value());
+                yield EntryRef.single(index, term, EntryKind.CONTROL, size);
+            }
             case VOTERS -> EntryRef.configuration(index, term, ConfigurationCodec.read(entry.value()), size);
         };
     }

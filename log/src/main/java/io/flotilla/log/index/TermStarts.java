@@ -21,6 +21,11 @@ public final class TermStarts {
         return List.copyOf(starts.subList(Math.max(0, floor(index)), starts.size()));
     }
 
+    /** The oldest term, 0 before any entry. */
+    public int firstTerm() {
+        return starts.isEmpty() ? 0 : starts.get(0).term();
+    }
+
     /** The newest term, 0 before any entry. */
     public int lastTerm() {
         return starts.isEmpty() ? 0 : starts.get(starts.size() - 1).term();

@@ -15,6 +15,7 @@ import io.flotilla.log.producer.OpenTransaction;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
+import io.flotilla.log.remote.ManifestCodec;
 import io.flotilla.log.segment.Quarantine;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
@@ -192,6 +193,7 @@ public final class Dump {
             case LEADER_CHANGE ->
                 fact.with("leader", entry.value().getInt(entry.value().readerIndex() + Short.BYTES));
             case LOG_START -> fact.with("logStartOffset", entry.logStartOffset());
+            case MANIFEST -> ManifestFacts.add(fact, ManifestCodec.decode(entry.value()));
             case VOTERS -> RecordFacts.add(fact, "configuration", entry.value());
         }
         return fact;
@@ -303,6 +305,7 @@ public final class Dump {
                         .with("lastSequence", producer.lastSequence())
                         .withTime("lastTimestamp", producer.lastTimestamp())));
         transactions(snapshot.producers());
+        ManifestFacts.describe(snapshot.manifest(), out);
     }
 
     private void transactions(ProducerState producers) {

@@ -76,6 +76,9 @@ public final class Recovery {
     /** Compaction has rewritten the segments below this offset since the snapshot was written. */
     private long compactedTo;
 
+    /** Retention or tiered storage has dropped the segments below this offset since the snapshot was written. */
+    private long droppedBelow;
+
     /**
      * @param commitMark index up to which the log is known to be committed and durable here
      * @param nowMs the present time
@@ -123,6 +126,7 @@ public final class Recovery {
             commitMark = Math.max(commitMark, snapshot.index());
             state = new LogState(snapshot);
             compactedTo = 0;
+            droppedBelow = 0;
             Outcome damage = checkSegments();
             if (damage == null && isCheckedInFull) {
                 damage = checkBatches();
@@ -275,7 +279,8 @@ public final class Recovery {
     }
 
     private Outcome damaged(Damage damage, DamagedSpot spot, long soundEnd) throws IOException {
-        Remains remains = new Remains(state.logStartOffset(), soundEnd, LogEnd.offset(files, directory));
+        Remains remains =
+                new Remains(Math.max(state.logStartOffset(), droppedBelow), soundEnd, LogEnd.offset(files, directory));
         return new Outcome.Damaged(damage, repairable(spot), remains);
     }
 
@@ -287,8 +292,8 @@ public final class Recovery {
     private void dropMissingBefore(long firstPresent) {
         boolean listed = state.segments().stream().anyMatch(segment -> segment.baseOffset() == firstPresent);
         if (listed) {
-            state.advanceLogStart(firstPresent);
-            state.removeOldSegments();
+            droppedBelow = firstPresent;
+            state.removeSegmentsBelow(firstPresent);
         }
     }
 
@@ -393,6 +398,9 @@ public final class Recovery {
         if (isFromOlderSnapshot && losses != Losses.ACCEPTED) {
             // Only decided transactions are compacted. The replay missed the markers that compaction has removed too.
             state.transactions().forgetOpenBelow(compactedTo);
+        }
+        if (state.manifest().latest().localStartOffset() < droppedBelow) {
+            state.advanceLogStart(droppedBelow);
         }
         long cut = last.size() - state.active().size();
         if (cut > 0) {

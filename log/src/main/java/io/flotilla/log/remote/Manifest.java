@@ -11,15 +11,21 @@ import java.util.Optional;
  * start. A reader must therefore check its offset against the log start first.
  *
  * @param index the last Raft entry that this reflects; 0 if the partition was never tiered
+ * @param term the term of that entry
  * @param objects by offset and without overlap. From the log start to {@code endOffset} they have no gap.
  * @param epochs where each leader epoch of these objects starts, oldest first
  * @param endOffset where the next object starts, unless the log start is beyond it
  * @param localStartOffset replicas may drop local records below this offset; at most {@code endOffset}
  */
 public record Manifest(
-        long index, List<RemoteObject> objects, List<EpochStart> epochs, long endOffset, long localStartOffset) {
+        long index,
+        int term,
+        List<RemoteObject> objects,
+        List<EpochStart> epochs,
+        long endOffset,
+        long localStartOffset) {
     /** The manifest of a partition that was never tiered. */
-    public static final Manifest EMPTY = new Manifest(0, List.of(), List.of(), 0, 0);
+    public static final Manifest EMPTY = new Manifest(0, 0, List.of(), List.of(), 0, 0);
 
     public Manifest {
         objects = List.copyOf(objects);
@@ -83,22 +89,31 @@ public record Manifest(
      * The manifest after the entry at an index. An entry that this one reflects already changes nothing: a follower gets the leader's
      * newest manifest with a snapshot, and then the entries that led to it.
      */
-    public Manifest apply(long entryIndex, ManifestChange change) {
+    public Manifest apply(long entryIndex, int entryTerm, ManifestChange change) {
         if (entryIndex <= index) {
             return this;
         } else if (!accepts(change)) {
-            return new Manifest(entryIndex, objects, epochs, endOffset, localStartOffset);
+            return new Manifest(entryIndex, entryTerm, objects, epochs, endOffset, localStartOffset);
         } else if (change instanceof ManifestChange.Uploaded uploaded) {
-            return with(entryIndex, uploaded);
+            return with(entryIndex, entryTerm, uploaded);
         } else if (change instanceof ManifestChange.LocalStart start) {
-            return new Manifest(entryIndex, objects, epochs, endOffset, start.offset());
+            return new Manifest(entryIndex, entryTerm, objects, epochs, endOffset, start.offset());
         } else if (change instanceof ManifestChange.Deleted deleted) {
-            return without(entryIndex, deleted.offset());
+            return without(entryIndex, entryTerm, deleted.offset());
         }
-        return new Manifest(entryIndex, List.of(), List.of(), localStartOffset, localStartOffset);
+        return new Manifest(entryIndex, entryTerm, List.of(), List.of(), localStartOffset, localStartOffset);
     }
 
-    private Manifest with(long entryIndex, ManifestChange.Uploaded uploaded) {
+    /** The manifest without the objects that end after an offset. */
+    Manifest rewind(long entryIndex, int entryTerm, long offset) {
+        List<RemoteObject> kept = below(offset);
+        long end = kept.isEmpty() ? 0 : kept.get(kept.size() - 1).endOffset();
+        List<EpochStart> keptEpochs =
+                epochs.stream().filter(start -> start.offset() < end).toList();
+        return new Manifest(entryIndex, entryTerm, kept, keptEpochs, end, Math.min(localStartOffset, end));
+    }
+
+    private Manifest with(long entryIndex, int entryTerm, ManifestChange.Uploaded uploaded) {
         RemoteObject object = uploaded.object();
         List<RemoteObject> more = new ArrayList<>(objects);
         Origin last =
@@ -111,17 +126,18 @@ public record Manifest(
                 moreEpochs.add(start);
             }
         }
-        return new Manifest(entryIndex, more, moreEpochs, object.endOffset(), localStartOffset);
+        return new Manifest(entryIndex, entryTerm, more, moreEpochs, object.endOffset(), localStartOffset);
     }
 
-    private Manifest without(long entryIndex, long offset) {
+    private Manifest without(long entryIndex, int entryTerm, long offset) {
         List<RemoteObject> rest = from(offset);
         int firstEpoch = rest.isEmpty() ? epochs.size() : 0;
         while (firstEpoch + 1 < epochs.size()
                 && epochs.get(firstEpoch + 1).offset() <= rest.get(0).baseOffset()) {
             firstEpoch++;
         }
-        return new Manifest(entryIndex, rest, epochs.subList(firstEpoch, epochs.size()), endOffset, localStartOffset);
+        return new Manifest(
+                entryIndex, entryTerm, rest, epochs.subList(firstEpoch, epochs.size()), endOffset, localStartOffset);
     }
 
     private int countBelow(long offset) {

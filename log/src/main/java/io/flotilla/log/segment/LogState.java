@@ -7,6 +7,8 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.producer.Transactions;
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestCodec;
+import io.flotilla.log.remote.ManifestState;
 import io.flotilla.log.snapshot.CompactionMarks;
 import io.flotilla.log.snapshot.SegmentState;
 import io.flotilla.log.snapshot.Snapshot;
@@ -31,7 +33,8 @@ public final class LogState {
     /** Never empty. */
     private final Segments segments = new Segments();
 
-    private Manifest manifest = Manifest.EMPTY;
+    private final ManifestState manifest;
+
     private CompactionMarks compaction;
     private final UncommittedBatches uncommitted = new UncommittedBatches();
 
@@ -58,6 +61,7 @@ public final class LogState {
         endOffset = snapshot.endOffset();
         committedIndex = snapshot.index();
         compaction = snapshot.compaction();
+        manifest = new ManifestState(snapshot.manifest());
         for (SegmentState state : snapshot.segments()) {
             segments.begin(state.size() == 0 ? new Segment(state.baseOffset(), state.baseIndex()) : new Segment(state));
         }
@@ -75,7 +79,8 @@ public final class LogState {
                 new TermStarts(),
                 List.of(new Configuration(0, configuration)),
                 new ProducerState(),
-                CompactionMarks.NONE);
+                CompactionMarks.NONE,
+                Manifest.EMPTY);
     }
 
     public long logStartOffset() {
@@ -108,8 +113,7 @@ public final class LogState {
         return compaction;
     }
 
-    /** The manifest by committed entries. */
-    public Manifest manifest() {
+    public ManifestState manifest() {
         return manifest;
     }
 
@@ -205,7 +209,8 @@ public final class LogState {
                         .filter(configuration -> configuration.index() <= index)
                         .toList(),
                 producers,
-                CompactionMarks.NONE);
+                CompactionMarks.NONE,
+                manifest.committed());
     }
 
     /** Begins a new segment at the end of the log. */
@@ -249,7 +254,7 @@ public final class LogState {
         if (raftEntry != null) {
             lastIndex = firstIndex;
             raftEntries.add(firstIndex);
-            note(raftEntry);
+            note(raftEntry, batch.partitionLeaderEpoch());
             active.appendRaftEntry(batch.sizeInBytes(), nowMs);
             return;
         }
@@ -295,11 +300,18 @@ public final class LogState {
         altered(endOffsetOf(from));
     }
 
-    private void note(RaftEntryBatch entry) {
+    private void note(RaftEntryBatch entry, int term) {
         switch (entry.type()) {
             case VOTERS -> configurations.add(new Configuration(lastIndex, ByteBufUtil.getBytes(entry.value())));
             case LOG_START -> logStarts.add(new LogStart(lastIndex, entry.logStartOffset()));
-            case LEADER_CHANGE -> {}
+            case MANIFEST -> manifest.append(lastIndex, term, ManifestCodec.decode(entry.value()));
+            case LEADER_CHANGE -> {
+                long firstLocal = segments.get(0).baseOffset();
+                if (manifest.openTerm(lastIndex, term, endOffset) < firstLocal) {
+                    // The objects that an unsafe recovery has left do not reach the segments, and a log has no gap.
+                    logStarts.add(new LogStart(lastIndex, firstLocal));
+                }
+            }
         }
     }
 
@@ -332,6 +344,7 @@ public final class LogState {
         transactions().truncateFrom(offset);
         configurations.removeIf(configuration -> configuration.index() >= index);
         logStarts.removeIf(start -> start.index() >= index);
+        manifest.truncateFrom(index);
         lastIndex = index - 1;
         endOffset = offset;
         compaction = new CompactionMarks(compaction.cleanedTo(), Math.min(compaction.alteredTo(), offset));
@@ -345,6 +358,7 @@ public final class LogState {
     public void committed(long index) {
         if (index > committedIndex) {
             committedIndex = uncommitted.committed(Math.min(index, lastIndex), lastIndex);
+            manifest.commit(committedIndex);
             if (transactions().hasEnded()) {
                 transactions().committed(raftEntries.offsetAfter(committedIndex));
             }
@@ -371,20 +385,25 @@ public final class LogState {
         }
     }
 
-    /** Raises the log start offset. Segments below it stay until {@link #removeOldSegments}. */
+    /** Raises the log start offset. Segments below it stay until {@link #removeSegmentsBelow}. */
     public void advanceLogStart(long offset) {
         logStartOffset = Math.max(logStartOffset, offset);
     }
 
+    /** The offset below which this replica needs no segment: the records are deleted, or the object store serves them. */
+    public long neededOffset() {
+        return Math.max(logStartOffset, manifest.committed().localStartOffset());
+    }
+
     /**
-     * Takes out the segments that hold nothing at or above the log start offset any more.
+     * Takes out the segments that hold nothing at or above an offset.
      *
      * @return those segments, oldest first
      */
-    public List<Segment> removeOldSegments() {
+    public List<Segment> removeSegmentsBelow(long offset) {
         int gone = 0;
         while (gone + 1 < segments.size()
-                && segments.get(gone + 1).baseOffset() <= logStartOffset
+                && segments.get(gone + 1).baseOffset() <= offset
                 // A segment can end with Raft entries that are not committed though all its records are.
                 && segments.get(gone + 1).baseIndex() - 1 <= committedIndex) {
             gone++;
@@ -415,6 +434,7 @@ public final class LogState {
                 termStarts,
                 configurations,
                 producers,
-                compaction);
+                compaction,
+                manifest.latest());
     }
 }

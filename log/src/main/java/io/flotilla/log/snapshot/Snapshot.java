@@ -4,6 +4,8 @@ import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -18,13 +20,14 @@ import java.util.zip.CRC32C;
  * segments (count int32; each base offset, base index, size, max timestamp and its offset, int64 all), {@link RaftEntries},
  * {@link TermStarts}, configurations (count int32; each index int64, length int32, bytes), {@link ProducerState}, and since version
  * 2 {@link CompactionMarks} (cleaned to, altered to, int64 each). Version 4 adds transactions to the producers. Only a log that has some writes it, so
- * a broker of format version 1 can read all others.
+ * a broker of format version 1 can read all others. Version 5 adds the manifest ({@link ManifestCodec}), and only a tiered log writes it.
  *
  * @param index last index it stands for
  * @param term term of the entry at that index
  * @param segments the log's segments then, oldest first; the last was the active one
  * @param configurations those in the log up to the index, and the one in force before the log's first index
  * @param compaction how far compaction has come
+ * @param manifest may reflect committed entries after the index, which say where the records before the first segment are
  */
 public record Snapshot(
         long index,
@@ -35,10 +38,12 @@ public record Snapshot(
         TermStarts termStarts,
         List<Configuration> configurations,
         ProducerState producers,
-        CompactionMarks compaction) {
+        CompactionMarks compaction,
+        Manifest manifest) {
 
     private static final int MAGIC = 0x464C534E;
-    private static final short VERSION = 4;
+    private static final short VERSION = 5;
+    private static final short SINCE_MANIFEST = 5;
     private static final short SINCE_TRANSACTIONS = 4;
     private static final short SINCE_RECORDS_BEFORE = 3;
     private static final short SINCE_COMPACTION = 2;
@@ -52,8 +57,9 @@ public record Snapshot(
     /** The bytes to store or send. Copies everything, so the parts may change afterwards. */
     public byte[] encode() {
         ByteBuf out = Unpooled.buffer(256);
-        boolean withTransactions = producers.hasTransactions();
-        out.writeInt(MAGIC).writeInt(0).writeShort(withTransactions ? SINCE_TRANSACTIONS : SINCE_RECORDS_BEFORE);
+        boolean withTransactions = producers.hasTransactions() || manifest.isUsed();
+        short withoutManifest = withTransactions ? SINCE_TRANSACTIONS : SINCE_RECORDS_BEFORE;
+        out.writeInt(MAGIC).writeInt(0).writeShort(manifest.isUsed() ? SINCE_MANIFEST : withoutManifest);
         out.writeLong(index).writeInt(term).writeLong(logStartOffset);
         out.writeInt(segments.size());
         for (SegmentState segment : segments) {
@@ -73,6 +79,9 @@ public record Snapshot(
             producers.writeTo(out, index);
         }
         out.writeLong(compaction.cleanedTo()).writeLong(compaction.alteredTo());
+        if (manifest.isUsed()) {
+            ManifestCodec.write(out, manifest);
+        }
         byte[] bytes = new byte[out.readableBytes()];
         out.readBytes(bytes);
         Unpooled.wrappedBuffer(bytes).setInt(Integer.BYTES, crc(bytes));
@@ -110,8 +119,12 @@ public record Snapshot(
                             : ProducerState.readFrom(in, version >= SINCE_RECORDS_BEFORE),
                     version >= SINCE_COMPACTION
                             ? new CompactionMarks(in.readLong(), in.readLong())
-                            : CompactionMarks.NONE);
-        } catch (IndexOutOfBoundsException | IllegalStateException | NegativeArraySizeException e) {
+                            : CompactionMarks.NONE,
+                    version >= SINCE_MANIFEST ? ManifestCodec.read(in) : Manifest.EMPTY);
+        } catch (IndexOutOfBoundsException
+                | IllegalStateException
+                | IllegalArgumentException
+                | NegativeArraySizeException e) {
             throw new InvalidSnapshotException("malformed: " + e.getMessage());
         }
     }

@@ -7,6 +7,7 @@ import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.Manifest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +29,8 @@ class SnapshotTest {
                         termStarts,
                         List.of(new Configuration(0, new byte[] {1, 2, 3})),
                         new ProducerState(),
-                        new CompactionMarks(5, 6))
+                        new CompactionMarks(5, 6),
+                        Manifest.EMPTY)
                 .encode();
     }
 

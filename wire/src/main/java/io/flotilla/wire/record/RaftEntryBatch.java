@@ -29,7 +29,9 @@ public record RaftEntryBatch(Type type, ByteBuf value) {
         /** Offsets below the value, an int64, are deleted. */
         LOG_START(1000),
         /** A configuration of the group. The value is opaque here. */
-        VOTERS(1001);
+        VOTERS(1001),
+        /** A change of the manifest of tiered storage; since format version 3. The value is opaque here. */
+        MANIFEST(1002);
 
         private static final Type[] ALL = values();
         private final short id;
