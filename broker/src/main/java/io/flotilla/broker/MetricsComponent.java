@@ -4,6 +4,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.MetricsProperties;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lag.CommitReader;
+import io.flotilla.broker.lag.GroupCounts;
 import io.flotilla.broker.lag.GroupLag;
 import io.flotilla.broker.lag.LagProbe;
 import io.flotilla.broker.lag.MeasureLagHandler;
@@ -31,7 +32,7 @@ final class MetricsComponent implements Component {
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()
                 .series(
-                        List.of(lag, topics, lag.perPartition(perPartition)),
+                        List.of(new GroupCounts(groups.coordinators()), lag, topics, lag.perPartition(perPartition)),
                         parts.config().get(MetricsProperties.MAX_SERIES));
     }
 

@@ -75,8 +75,8 @@ final class FlotillaCluster implements ClusterInstance {
                 .toList();
         nodes.forEach(Node::start);
         waitForReadyBrokers();
-        if (TransactionVersion.isFixed(config)) {
-            TransactionVersion.raise(this);
+        if (FeatureVersions.isFixed(config)) {
+            FeatureVersions.raise(this);
             ensureConsistentMetadata();
         }
     }
@@ -232,7 +232,7 @@ final class FlotillaCluster implements ClusterInstance {
 
     @Override
     public Set<GroupProtocol> supportedGroupProtocols() {
-        return Set.of(GroupProtocol.CLASSIC);
+        return Set.of(GroupProtocol.CLASSIC, GroupProtocol.CONSUMER);
     }
 
     @Override

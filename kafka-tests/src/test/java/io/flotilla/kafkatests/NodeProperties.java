@@ -65,7 +65,7 @@ final class NodeProperties {
         properties.put("auto.replica.rebalance.enable", "false");
         properties.put("leader.imbalance.check.interval.seconds", "300");
         properties.put("log.cleaner.dedupe.buffer.size", String.valueOf(2 << 20));
-        properties.put("feature.auto.upgrade.enable", String.valueOf(!TransactionVersion.isFixed(cluster)));
+        properties.put("feature.auto.upgrade.enable", String.valueOf(!FeatureVersions.isFixed(cluster)));
         if (cluster.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {
             properties.putAll(saslAndAcls());
         }

@@ -5,6 +5,8 @@ import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ConsumerProtocolAssignment;
+import io.flotilla.wire.message.ConsumerProtocolSubscription;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.HeartbeatRequest;
@@ -13,9 +15,12 @@ import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.JoinGroupResponse;
 import io.flotilla.wire.message.LeaveGroupRequest;
 import io.flotilla.wire.message.LeaveGroupResponse;
+import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.SyncGroupResponse;
-import java.nio.charset.StandardCharsets;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +33,7 @@ import java.util.random.RandomGenerator;
  * and commits, and joins again whenever it is told to. Once in a while it leaves and comes back; some are static members (KIP-345),
  * who go without a word.
  */
-final class GroupMember {
+final class GroupMember implements GroupWorkload.Member {
     private static final long TIMEOUT_MS = 6_000;
     private static final int SESSION_MS = 3_000;
     private static final long HEARTBEAT_MS = 400;
@@ -36,11 +41,14 @@ final class GroupMember {
     private static final int LEAVES_ONE_IN = 40;
     private static final int STATIC_ONE_IN = 3;
     private static final String PROTOCOL = "shares";
+    private static final short EMBEDDED_VERSION = 0;
 
     private final SimClient client;
     private final History history;
     private final String group;
+    private final List<String> topics;
     private final List<Partition> partitions;
+    private final boolean generationsRise;
     private final Directory directory;
     private final Oracle oracle;
     private final GroupOffsets offsets;
@@ -62,25 +70,17 @@ final class GroupMember {
     private boolean calm;
     private String trouble = "nothing was answered yet";
 
-    /**
-     * @param partitions of all topics that the group reads, shared by its members, who add those that are new
-     * @param progress what the group has committed, shared by its members
-     */
-    GroupMember(
-            SimClient client,
-            History history,
-            int brokers,
-            String group,
-            List<Partition> partitions,
-            Map<Partition, Long> progress,
-            Oracle oracle) {
+    /** @param generationsRise false where the group changes its type, which can start the generations again */
+    GroupMember(SimClient client, GroupWorkload.Shared common, boolean generationsRise) {
         this.client = client;
-        this.history = history;
-        this.group = group;
-        this.partitions = partitions;
-        this.oracle = oracle;
-        this.directory = new Directory(client, brokers);
-        this.offsets = new GroupOffsets(client, history, directory, group, progress);
+        this.history = common.history();
+        this.group = common.group();
+        this.topics = common.topics();
+        this.partitions = common.partitions();
+        this.oracle = common.oracle();
+        this.generationsRise = generationsRise;
+        this.directory = new Directory(client, common.brokers());
+        this.offsets = new GroupOffsets(client, directory, common);
         this.random = client.process().newGenerator();
         this.instanceId = random.nextInt(STATIC_ONE_IN) == 0 ? client.name() : null;
     }
@@ -91,21 +91,23 @@ final class GroupMember {
                 name -> new PartitionReader(client, history, directory, name, oracle, PartitionReader.Reads.LEADER));
     }
 
-    void start() {
+    @Override
+    public void start() {
         client.after(50 + random.nextInt(300), this::findCoordinator);
     }
 
-    /** Stays from now on. */
-    void settle() {
+    @Override
+    public void settle() {
         calm = true;
     }
 
-    /** Whether it takes a partition for its own. */
-    boolean owns(Partition partition) {
+    @Override
+    public boolean owns(Partition partition) {
         return owned.contains(partition);
     }
 
-    String trouble() {
+    @Override
+    public String trouble() {
         return client.name() + " of generation " + generation + ": " + trouble;
     }
 
@@ -144,7 +146,9 @@ final class GroupMember {
                 .protocolType("consumer")
                 .protocols(List.of(JoinGroupRequest.Protocol.builder()
                         .name(PROTOCOL)
-                        .metadata(new byte[0])
+                        .metadata(embed(ConsumerProtocolSubscription.builder()
+                                .topics(topics)
+                                .build()))
                         .build()))
                 .build();
         ask(request, JoinGroupResponse.class, response -> {
@@ -199,32 +203,40 @@ final class GroupMember {
         });
     }
 
-    /** Every so many-th partition, as numbers with commas between. */
+    /** Every so many-th partition. */
     private byte[] share(int member, int members) {
-        StringBuilder numbers = new StringBuilder();
+        List<ConsumerProtocolAssignment.TopicPartition> share = new ArrayList<>();
         for (int i = member; i < partitions.size(); i += members) {
-            numbers.append(i).append(',');
+            Partition partition = partitions.get(i);
+            share.add(new ConsumerProtocolAssignment.TopicPartition(partition.topic(), List.of(partition.number())));
         }
-        return numbers.toString().getBytes(StandardCharsets.UTF_8);
+        return embed(
+                ConsumerProtocolAssignment.builder().assignedPartitions(share).build());
+    }
+
+    private static byte[] embed(Message message) {
+        ByteBuf out = Unpooled.buffer().writeShort(EMBEDDED_VERSION);
+        message.write(out, EMBEDDED_VERSION);
+        return ByteBufUtil.getBytes(out);
     }
 
     private void begin(byte[] assignment) {
         List<Partition> share = new ArrayList<>();
-        for (String number : new String(assignment, StandardCharsets.UTF_8).split(",")) {
-            if (!number.isEmpty()) {
-                share.add(partitions.get(Integer.parseInt(number)));
-            }
+        if (assignment.length > 0) {
+            ByteBuf in = Unpooled.wrappedBuffer(assignment);
+            ConsumerProtocolAssignment.read(in, in.readShort())
+                    .assignedPartitions()
+                    .forEach(topic ->
+                            topic.partitions().forEach(number -> share.add(new Partition(topic.topic(), number))));
         }
         String name = instanceId == null ? memberId : instanceId;
-        share.forEach(partition -> history.add(new Event.Assigned(group, partition, generation, name)));
+        if (generationsRise) {
+            share.forEach(partition -> history.add(new Event.Assigned(group, partition, generation, name)));
+        }
         owned = share;
         int during = stint;
         offsets.joined(coordinator, memberId, instanceId, generation);
-        offsets.fetch(share, (partition, offset) -> {
-            if (during == stint) {
-                reader(partition).start(Math.max(0, offset));
-            }
-        });
+        share.forEach(partition -> offsets.take(partition, generation, reader(partition)));
         client.after(HEARTBEAT_MS, () -> keepUp(during));
     }
 
@@ -266,8 +278,6 @@ final class GroupMember {
 
     /** Asks about the topics; the leader joins again when there are more partitions to give out, as in Kafka. */
     private void lookForPartitions() {
-        List<String> topics =
-                partitions.stream().map(Partition::topic).distinct().toList();
         directory.refresh(topics);
         directory.partitions(topics).stream()
                 .filter(partition -> !partitions.contains(partition))
@@ -302,8 +312,8 @@ final class GroupMember {
     private void endStint() {
         stint++;
         owned.forEach(partition -> reader(partition).stop());
+        owned.forEach(offsets::release);
         owned = List.of();
-        offsets.left();
     }
 
     private void leave() {

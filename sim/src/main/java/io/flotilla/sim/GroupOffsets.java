@@ -10,9 +10,7 @@ import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** What one member of a group commits and asks for. */
@@ -25,27 +23,34 @@ final class GroupOffsets {
     private final Directory directory;
     private final String group;
     private final Map<Partition, Long> progress;
-    /** What this member has committed, or found committed, since it joined. */
-    private final Map<Partition, Long> committed = new TreeMap<>();
+    private final Ownership ownership;
+    private final Map<Partition, Owned> owned = new TreeMap<>();
 
-    private final Set<Partition> committing = new TreeSet<>();
     private int coordinator;
     private String memberId;
     private String instanceId;
     private int generation;
-    private int stint;
 
-    GroupOffsets(SimClient client, History history, Directory directory, String group, Map<Partition, Long> progress) {
-        this.client = client;
-        this.history = history;
-        this.directory = directory;
-        this.group = group;
-        this.progress = progress;
+    /** A partition since the member last got it. */
+    private static final class Owned {
+        final Ownership.Holding holding;
+        /** What the member has committed or found committed; until it knows, nothing is further. */
+        long committed = Long.MAX_VALUE;
+
+        boolean committing;
+
+        Owned(Ownership.Holding holding) {
+            this.holding = holding;
+        }
     }
 
-    /** Told an offset that the group has committed, -1 for none. */
-    interface Found {
-        void offset(Partition partition, long offset);
+    GroupOffsets(SimClient client, Directory directory, GroupWorkload.Shared shared) {
+        this.client = client;
+        this.history = shared.history();
+        this.directory = directory;
+        this.group = shared.group();
+        this.progress = shared.progress();
+        this.ownership = shared.ownership();
     }
 
     /** @param asInstance a static member's name, else null */
@@ -56,24 +61,27 @@ final class GroupOffsets {
         generation = inGeneration;
     }
 
-    void left() {
-        stint++;
-        committed.clear();
-        committing.clear();
+    /** Takes a partition that came in this epoch, and starts its reader where the group stopped. */
+    void take(Partition partition, int epoch, PartitionReader reader) {
+        if (ownership.epochsRise()) {
+            history.add(new Event.Assigned(group, partition, epoch, client.name()));
+        }
+        Owned taken = new Owned(ownership.take(client.name(), partition, epoch));
+        owned.put(partition, taken);
+        fetch(taken, partition, reader);
     }
 
-    /** Asks where the group stopped, for each partition until there is an answer. */
-    void fetch(List<Partition> partitions, Found found) {
-        partitions.forEach(partition -> fetch(stint, partition, found));
+    void release(Partition partition) {
+        ownership.release(owned.remove(partition).holding);
     }
 
-    private void fetch(int during, Partition partition, Found found) {
-        if (during != stint) {
+    private void fetch(Owned during, Partition partition, PartitionReader reader) {
+        if (during != owned.get(partition)) {
             return;
         }
         if (directory.topicId(partition.topic()) == null) {
             directory.refresh(List.of(partition.topic()));
-            client.after(BACKOFF_MS, () -> fetch(during, partition, found));
+            client.after(BACKOFF_MS, () -> fetch(during, partition, reader));
             return;
         }
         OffsetFetchRequest request = OffsetFetchRequest.builder()
@@ -90,15 +98,15 @@ final class GroupOffsets {
         client.call(coordinator, request, OffsetFetchResponse.class, TIMEOUT_MS, response -> {
             long offset = offsetIn(response);
             if (offset == Long.MIN_VALUE) {
-                client.after(BACKOFF_MS, () -> fetch(during, partition, found));
+                client.after(BACKOFF_MS, () -> fetch(during, partition, reader));
                 return;
             }
             history.add(new Event.CommitFetched(group, partition, offset, since));
             // It may come from a commit whose answer was lost: then there is nothing left to commit.
             progress.merge(partition, offset, Math::max);
-            if (during == stint) {
-                committed.put(partition, offset);
-                found.offset(partition, offset);
+            if (during == owned.get(partition)) {
+                during.committed = offset;
+                reader.start(Math.max(0, offset));
             }
         });
     }
@@ -120,12 +128,11 @@ final class GroupOffsets {
      */
     void commit(Partition partition, PartitionReader reader, Consumer<ErrorCode> failed) {
         long offset = reader.position();
-        if (!committed.containsKey(partition)
-                || offset <= committed.get(partition)
-                || !reader.isRunning()
-                || !committing.add(partition)) {
+        Owned during = owned.get(partition);
+        if (offset <= during.committed || !reader.isRunning() || during.committing) {
             return;
         }
+        during.committing = true;
         OffsetCommitRequest request = OffsetCommitRequest.builder()
                 .groupId(group)
                 .generationIdOrMemberEpoch(generation)
@@ -143,19 +150,20 @@ final class GroupOffsets {
                 .build();
         history.add(new Event.CommitInvoked(group, partition, offset));
         long since = history.mark();
-        int during = stint;
+        long sent = ownership.now();
         client.call(coordinator, request, OffsetCommitResponse.class, TIMEOUT_MS, response -> {
             ErrorCode error = response == null
                     ? ErrorCode.REQUEST_TIMED_OUT
                     : ErrorCode.of(response.topics().get(0).partitions().get(0).errorCode());
             if (error == ErrorCode.NONE) {
                 history.add(new Event.CommitAcknowledged(group, partition, offset, since));
+                ownership.committed(during.holding, sent);
                 progress.merge(partition, offset, Math::max);
             }
-            if (during == stint) {
-                committing.remove(partition);
+            if (during == owned.get(partition)) {
+                during.committing = false;
                 if (error == ErrorCode.NONE) {
-                    committed.put(partition, offset);
+                    during.committed = offset;
                 } else {
                     failed.accept(error);
                 }

@@ -11,19 +11,52 @@ import java.util.function.Function;
 
 /** A consumer group that reads and commits everything, with members that come and go. */
 final class GroupWorkload implements Workload {
+    /** Which protocols the members use. A mixed group changes its type whenever its only member of the new protocol comes or goes. */
+    enum Protocols {
+        CLASSIC,
+        CONSUMER,
+        MIXED
+    }
+
+    /** A member of either protocol. */
+    interface Member {
+        void start();
+
+        /** Stays from now on. */
+        void settle();
+
+        /** Whether it takes a partition for its own. */
+        boolean owns(Partition partition);
+
+        String trouble();
+    }
+
+    /**
+     * What the members have in common.
+     *
+     * @param partitions of all topics, in the order in which any member has heard of them
+     * @param progress what the group has committed
+     */
+    record Shared(
+            String group,
+            List<String> topics,
+            List<Partition> partitions,
+            Map<Partition, Long> progress,
+            Ownership ownership,
+            History history,
+            Oracle oracle,
+            int brokers) {}
+
     private final String group;
     private final List<String> topics;
-    /** In the order in which any member has heard of them. */
-    private final List<Partition> partitions = new ArrayList<>();
-
-    private final List<GroupMember> members = new ArrayList<>();
+    private final List<Member> members = new ArrayList<>();
     private final Map<Partition, Long> progress = new TreeMap<>();
     private final Oracle oracle;
 
     /** @param clients makes the client of a member with this name */
     GroupWorkload(
             String group,
-            int size,
+            Protocols protocols,
             Function<String, SimClient> clients,
             History history,
             int brokers,
@@ -33,25 +66,34 @@ final class GroupWorkload implements Workload {
         this.group = group;
         this.topics = topics;
         this.oracle = oracle;
+        List<Partition> partitions = new ArrayList<>();
         for (String topic : topics) {
             for (int i = 0; i < partitionsEach; i++) {
                 partitions.add(new Partition(topic, i));
             }
         }
-        for (int i = 1; i <= size; i++) {
-            members.add(
-                    new GroupMember(clients.apply(group + i), history, brokers, group, partitions, progress, oracle));
-        }
+        SimClient first = clients.apply(group + 1);
+        SimClient second = clients.apply(group + 2);
+        Ownership ownership = new Ownership(first.world(), protocols == Protocols.CONSUMER);
+        Shared shared = new Shared(group, topics, partitions, progress, ownership, history, oracle, brokers);
+        members.add(
+                protocols == Protocols.CONSUMER
+                        ? new ReconcilingMember(first, shared)
+                        : new GroupMember(first, shared, protocols == Protocols.CLASSIC));
+        members.add(
+                protocols == Protocols.CLASSIC
+                        ? new GroupMember(second, shared, true)
+                        : new ReconcilingMember(second, shared));
     }
 
     @Override
     public void start() {
-        members.forEach(GroupMember::start);
+        members.forEach(Member::start);
     }
 
     @Override
     public void conclude() {
-        members.forEach(GroupMember::settle);
+        members.forEach(Member::settle);
     }
 
     @Override
@@ -79,6 +121,6 @@ final class GroupWorkload implements Workload {
     }
 
     private List<String> troubles() {
-        return members.stream().map(GroupMember::trouble).toList();
+        return members.stream().map(Member::trouble).toList();
     }
 }

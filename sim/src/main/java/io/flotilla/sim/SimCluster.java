@@ -95,6 +95,11 @@ final class SimCluster {
         properties.putAll(ShareWorkload.properties());
         properties.put("group.min.session.timeout.ms", "1000");
         properties.put("group.initial.rebalance.delay.ms", "100");
+        properties.put("group.consumer.min.session.timeout.ms", "1000");
+        properties.put("group.consumer.session.timeout.ms", "3000");
+        properties.put("group.consumer.min.heartbeat.interval.ms", "100");
+        properties.put("group.consumer.heartbeat.interval.ms", "400");
+        properties.put("group.consumer.assignment.interval.ms", "300");
         properties.put("leader.imbalance.check.interval.seconds", "1");
         properties.put("replica.rebuild.delay.ms", "2000");
         properties.put("feature.auto.upgrade.enable", String.valueOf(!holdsLevels));

@@ -203,8 +203,15 @@ final class Simulation {
                     batchPauseMs,
                     oracle));
         }
-        workloads.add(
-                new GroupWorkload("group", 2, this::newClient, history, options.brokers(), TOPICS, PARTITIONS, oracle));
+        workloads.add(new GroupWorkload(
+                "group",
+                GroupWorkload.Protocols.values()[taste.nextInt(3)],
+                this::newClient,
+                history,
+                options.brokers(),
+                TOPICS,
+                PARTITIONS,
+                oracle));
         Map<String, Reads> reads = new TreeMap<>();
         TransactionWorkload.TOPICS.forEach(topic -> reads.put(topic, Reads.COMMITTED_ANYWHERE));
         PLAIN_TOPICS.forEach(

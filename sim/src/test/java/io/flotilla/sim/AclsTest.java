@@ -18,6 +18,9 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.sim.RequiredRights.Target;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiVersionsRequest;
+import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreateAclsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -314,6 +317,42 @@ class AclsTest {
                         .get(0)
                         .errorCode()))
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+    }
+
+    @Test
+    void consumerGroupsGiveAwayNoTopicThatTheClientMayNotDescribe() {
+        int coordinator = cluster.commit("mine", cluster.topic("secret"));
+        SimClient limited = cluster.client(List.of(), List.of());
+        SimClient trusted = cluster.client(List.of(), List.of());
+        cluster.create(List.of(
+                AclCluster.creation(limited, group(Operation.READ), "mine", true),
+                AclCluster.creation(limited, topic(Operation.READ), "orders", true),
+                AclCluster.creation(trusted, group(Operation.READ), "mine", true),
+                AclCluster.creation(trusted, topic(Operation.READ), "secret", true)));
+        ConsumerGroupHeartbeatRequest.Builder join = ConsumerGroupHeartbeatRequest.builder()
+                .groupId("mine")
+                .rebalanceTimeoutMs(10_000)
+                .topicPartitions(List.of());
+        ConsumerGroupHeartbeatRequest byRegex =
+                join.memberId("limited").subscribedTopicRegex(".*").build();
+        cluster.ask(limited, coordinator, byRegex);
+        calm.run(500);
+        assertThat(((ConsumerGroupHeartbeatResponse) cluster.ask(limited, coordinator, byRegex))
+                        .assignment()
+                        .topicPartitions())
+                .extracting(ConsumerGroupHeartbeatResponse.AssignedTopic::topicId)
+                .containsExactly(orders.id());
+
+        ConsumerGroupDescribeRequest describe = new ConsumerGroupDescribeRequest(List.of("mine"), true);
+        assertThat(AclCluster.errors(cluster.ask(limited, coordinator, describe)))
+                .isEmpty();
+        cluster.ask(
+                trusted,
+                coordinator,
+                join.memberId("trusted").subscribedTopicRegex("s.*").build());
+        calm.run(1_500);
+        assertThat(AclCluster.errors(cluster.ask(limited, coordinator, describe)))
+                .containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     }
 
     private List<String> audit(int broker) throws IOException {

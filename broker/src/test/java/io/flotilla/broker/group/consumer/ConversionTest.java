@@ -1,0 +1,131 @@
+package io.flotilla.broker.group.consumer;
+
+import static io.flotilla.broker.group.consumer.ConsumerBed.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.group.JoinResult;
+import io.flotilla.broker.group.MemberIdentity;
+import io.flotilla.broker.group.consumer.ConsumerBed.Client;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ConversionTest {
+    private final ConsumerBed bed = new ConsumerBed();
+    private final ClassicClient old = new ClassicClient(bed, null);
+    private final Client modern = bed.client("modern");
+
+    @Test
+    void aLiveGroupRollsForwardAndBackWithItsOffsets() {
+        old.rejoin(true);
+        bed.commit(old.id, old.generation, 0);
+        bed.settle(modern);
+        bed.failOver();
+        assertThat(type(bed)).isEqualTo("consumer");
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+
+        old.rejoin(true);
+        bed.settle(modern);
+        assertThat(old.owned).hasSize(2);
+        assertThat(modern.owned).as("the classic member has not confirmed").isEmpty();
+        assertThat(bed.commit(old.id, old.generation, 3)).isEqualTo(ErrorCode.NONE);
+        old.rejoin(true);
+        bed.settle(modern);
+        assertThat(modern.numbers()).hasSize(2).doesNotContainAnyElementsOf(old.owned);
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.NONE);
+
+        modern.leave(-1);
+        assertThat(type(bed)).isEqualTo("classic");
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        bed.failOver();
+        assertThat(old.heartbeat())
+                .as("the next coordinator rebalances too")
+                .isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        assertThat(old.rejoin(true)).isEqualTo(ErrorCode.NONE);
+        assertThat(bed.hasOffsets()).isTrue();
+    }
+
+    @Test
+    void anUpgradeInMidRebalanceAnswersWaitingMembersAndRespectsWhatTheyOwn() {
+        old.rejoin(true);
+        CompletableFuture<JoinResult> second = new ClassicClient(bed, null).join(true);
+        old.join(true).join();
+        assertThat(second).isDone();
+        // This cancels the generation before its leader assigns, so no assignment lists the first member's partitions.
+        CompletableFuture<JoinResult> third = new ClassicClient(bed, null).join(true);
+        bed.settle(modern);
+        assertThat(third.getNow(null).error()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        assertThat(modern.owned).isEmpty();
+    }
+
+    @Test
+    void aClassicMemberThatDoesNotRejoinIsRemoved() {
+        old.rejoin(false);
+        bed.settle(modern);
+        for (int i = 0; i < 2; i++) {
+            assertThat(old.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+            bed.loop.advance(5_000);
+        }
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        bed.settle(modern);
+        assertThat(modern.owned).hasSize(4);
+    }
+
+    @Test
+    void emptyGroupsChangeTypeWhateverThePolicy() {
+        ConsumerBed fixed = new ConsumerBed("group.consumer.migration.policy", "disabled");
+        Client client = fixed.client("modern");
+        ClassicClient classic = new ClassicClient(fixed, null);
+        fixed.commit("", -1, 0);
+        assertThat(client.beat()).isEqualTo(ErrorCode.NONE);
+        assertThat(classic.rejoin(false)).isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+        client.leave(-1);
+        assertThat(classic.rejoin(false)).isEqualTo(ErrorCode.NONE);
+        assertThat(client.beat()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+        fixed.failOver();
+        assertThat(type(fixed)).isEqualTo("classic");
+        assertThat(fixed.hasOffsets()).isTrue();
+    }
+
+    @Test
+    void aCustomAssignorsDataPreventsTheUpgrade() {
+        old.userData = new byte[] {1};
+        old.rejoin(false);
+        assertThat(modern.beat()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+        assertThat(old.heartbeat()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aStaticMemberOfTheOtherProtocolWinsAndItsSubscriptionCounts() {
+        bed.metadata.addTopic("other", 1);
+        ClassicClient first = new ClassicClient(bed, "one");
+        first.rejoin(false);
+        Client second = bed.staticClient("second", "one");
+        second.topics = List.of("other");
+        bed.settle(second);
+        assertThat(second.owned).hasSize(1);
+        assertThat(first.heartbeat()).isEqualTo(ErrorCode.FENCED_INSTANCE_ID);
+
+        ClassicClient third = new ClassicClient(bed, "one");
+        assertThat(third.rejoin(false)).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        assertThat(type(bed)).isEqualTo("classic");
+        assertThat(third.rejoin(false)).isEqualTo(ErrorCode.NONE);
+        assertThat(second.beat()).isNotEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void anAdministratorRemovesAStaticMemberByItsInstanceId() {
+        bed.settle(modern, bed.staticClient("fixed", "one"));
+        List<MemberIdentity> members = List.of(new MemberIdentity("", "one"), new MemberIdentity("", "two"));
+        assertThat(bed.ask(machine -> machine.leave(GROUP, members, null)).each())
+                .containsExactly(ErrorCode.NONE, ErrorCode.UNKNOWN_MEMBER_ID);
+        modern.beat();
+        assertThat(modern.owned).hasSize(4);
+    }
+
+    private static String type(ConsumerBed bed) {
+        assertThat(bed.list()).hasSize(1);
+        return bed.list().get(0).type();
+    }
+}
