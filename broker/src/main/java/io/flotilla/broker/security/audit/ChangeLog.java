@@ -54,7 +54,8 @@ public final class ChangeLog implements AuditLog {
 
     private static String line(AuditEvent.Caller caller, Change change) {
         ErrorCode error = ErrorCode.of(change.errorCode());
-        return AuditLine.escaped(caller.api() + " of " + change.resourceType() + " " + change.resource() + " by "
+        String resource = change.resource().isEmpty() ? "(default)" : change.resource();
+        return AuditLine.escaped(caller.api() + " of " + change.resourceType() + " " + resource + " by "
                 + caller.principal() + " from " + caller.address()
                 + (error == ErrorCode.NONE ? "" : " failed with " + error)
                 + (change.detail().isEmpty() ? "" : ": " + change.detail()));
