@@ -20,6 +20,7 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.log.remote.ObjectStoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -120,7 +121,12 @@ public final class Broker {
     /** Starts a broker as the shorter form does, on another disk. */
     public static Broker start(BrokerConfig config, FileSystem files) throws StartException {
         Metrics metrics = new Metrics();
-        RealEnvironment real = RealEnvironment.open(config, files, metrics);
+        RealEnvironment real;
+        try {
+            real = RealEnvironment.open(config, files, metrics);
+        } catch (ObjectStoreException e) {
+            throw new StartException(e.getMessage(), e);
+        }
         return start(config, real.environment(), metrics, Rules.ALL, true, real::close);
     }
 

@@ -417,6 +417,7 @@ public final class BrokerProperties {
                             CleanerProperties.MIN_COMPACTION_LAG_MS,
                             CleanerProperties.MAX_COMPACTION_LAG_MS,
                             CleanerProperties.DELETE_RETENTION_MS)),
+            new Section("The object store", RemoteStorageProperties.ALL),
             new Section("Authorization and auditing", AuthorizerProperties.ALL),
             new Section("The broker's own log", LoggingProperties.ALL),
             new Section(

@@ -18,6 +18,11 @@ public interface Scheduler {
         return blocking();
     }
 
+    /** Creates threads for work that may block for long, such as calls to an object store, and must not hold up any other. */
+    default Executor pool(String name, int threads) {
+        return blocking();
+    }
+
     /** How busy the processors have been lately. In a simulation they are always free. */
     default Processors processors() {
         return Processors.FREE;

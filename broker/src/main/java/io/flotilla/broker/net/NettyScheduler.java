@@ -16,6 +16,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -44,6 +45,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private final ProcessorLoad load = ProcessorLoad.ofSystem();
     private final ThreadPoolExecutor blocking;
     private final ThreadPoolExecutor syncing;
+    private final List<ThreadPoolExecutor> otherPools = new CopyOnWriteArrayList<>();
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
     /**
@@ -60,8 +62,8 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         for (EventExecutor executor : group) {
             this.loops.add(new NettyLoop((io.netty.channel.EventLoop) executor));
         }
-        blocking = pool("flotilla-blocking", blockingThreads);
-        syncing = pool("flotilla-sync", blockingThreads);
+        blocking = newPool("flotilla-blocking", blockingThreads);
+        syncing = newPool("flotilla-sync", blockingThreads);
         LOG.info(
                 "{} event loops on {}, up to {} threads that sync and as many for other disk work",
                 loops,
@@ -69,7 +71,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
                 blockingThreads);
     }
 
-    private static ThreadPoolExecutor pool(String name, int threads) {
+    private static ThreadPoolExecutor newPool(String name, int threads) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads,
                 threads,
@@ -114,6 +116,14 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
+    public Executor pool(String name, int threads) {
+        ThreadPoolExecutor pool = newPool("flotilla-" + name, threads);
+        pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        otherPools.add(pool);
+        return pool;
+    }
+
+    @Override
     public Processors processors() {
         return load.processors();
     }
@@ -150,6 +160,8 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         if (group.isShuttingDown()) {
             return;
         }
+        // Their work may wait for a server that is gone.
+        otherPools.forEach(ThreadPoolExecutor::shutdownNow);
         blocking.shutdown();
         syncing.shutdown();
         try {

@@ -2,11 +2,15 @@ package io.flotilla.broker.net;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.RemoteStorageProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.netty.buffer.PooledByteBufAllocator;
 
 /** The world of a broker that runs in a process of its own: this machine's clock, network and randomness, and a disk. */
 public final class RealEnvironment implements AutoCloseable {
@@ -18,8 +22,14 @@ public final class RealEnvironment implements AutoCloseable {
         this.environment = environment;
     }
 
-    /** Starts the broker's threads. */
-    public static RealEnvironment open(BrokerConfig config, FileSystem files, Metrics metrics) {
+    /**
+     * Opens the object store, if tiered storage is on, and starts the broker's threads.
+     *
+     * @throws ObjectStoreException if the store's properties or credentials are wrong
+     */
+    public static RealEnvironment open(BrokerConfig config, FileSystem files, Metrics metrics)
+            throws ObjectStoreException {
+        ObjectStore store = config.get(RemoteStorageProperties.ENABLE) ? ObjectStores.open(config, files) : null;
         NettyScheduler scheduler = new NettyScheduler(config.eventLoops(), config.get(BrokerProperties.NUM_IO_THREADS));
         NetworkLimits limits = new NetworkLimits(
                 config.get(BrokerProperties.MAX_CONNECTIONS),
@@ -36,7 +46,9 @@ public final class RealEnvironment implements AutoCloseable {
                         scheduler,
                         new NettyNetwork(scheduler, limits, metrics),
                         new TimedSyncs(files, config.logDirs(), clock, metrics),
-                        new SystemRandom()));
+                        new SystemRandom(),
+                        PooledByteBufAllocator.DEFAULT,
+                        store));
     }
 
     public Environment environment() {
@@ -47,5 +59,8 @@ public final class RealEnvironment implements AutoCloseable {
     @Override
     public void close() {
         scheduler.close();
+        if (environment.objectStore() != null) {
+            environment.objectStore().close();
+        }
     }
 }

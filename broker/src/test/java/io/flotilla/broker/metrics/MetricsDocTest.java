@@ -27,7 +27,7 @@ class MetricsDocTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z_]+)` \\| (\\w+) \\| \\S.*\\|$");
 
     /** Components register their metrics when a broker builds them. */
-    private static Metrics metricsOfABroker() throws StartException {
+    private static Metrics metricsOfABroker() throws IOException, StartException {
         BrokerConfig config =
                 BrokerConfig.of(Map.of("node.id", "1", "listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", "/data"));
         Metrics metrics = new Metrics();

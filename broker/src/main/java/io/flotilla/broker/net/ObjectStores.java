@@ -1,0 +1,60 @@
+package io.flotilla.broker.net;
+
+import static io.flotilla.broker.config.RemoteStorageProperties.CHECKSUMS;
+import static io.flotilla.broker.config.RemoteStorageProperties.ENABLE;
+import static io.flotilla.broker.config.RemoteStorageProperties.ENDPOINT;
+import static io.flotilla.broker.config.RemoteStorageProperties.PATH_STYLE;
+import static io.flotilla.broker.config.RemoteStorageProperties.REGION;
+import static io.flotilla.broker.config.RemoteStorageProperties.URL;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.env.SystemClock;
+import io.flotilla.broker.env.SystemRandom;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.ObjectStoreException.Kind;
+import io.flotilla.log.remote.store.FileObjectStore;
+import io.flotilla.log.remote.store.S3Provider;
+import io.flotilla.log.remote.store.StoreUrl;
+import java.net.URI;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.NullMarked;
+
+/** Opens the object store that a broker's properties name. */
+@NullMarked
+public final class ObjectStores {
+    private ObjectStores() {}
+
+    /**
+     * Opens the store and tries it, which blocks for a few seconds at most. The caller closes it.
+     *
+     * @throws ObjectStoreException if the properties or credentials are wrong; the message says which
+     */
+    public static ObjectStore open(BrokerConfig config, FileSystem files) throws ObjectStoreException {
+        StoreUrl url = config.get(URL);
+        if (url == null) {
+            throw new ObjectStoreException(
+                    Kind.REFUSED, ENABLE.name() + " is true, so set " + URL.name() + " to " + StoreUrl.FORMS);
+        }
+        try {
+            return url instanceof StoreUrl.Directory directory
+                    ? FileObjectStore.open(
+                            files, directory.path(), new SystemRandom()::newUuid, new SystemClock().millis())
+                    : openBucket((StoreUrl.Bucket) url, config);
+        } catch (ObjectStoreException e) {
+            throw new ObjectStoreException(e.kind(), URL.name() + "=" + url + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static ObjectStore openBucket(StoreUrl.Bucket bucket, BrokerConfig config) throws ObjectStoreException {
+        S3Provider provider = ServiceLoader.load(S3Provider.class)
+                .findFirst()
+                .orElseThrow(() -> new ObjectStoreException(Kind.REFUSED, "Module s3 is not on the class path"));
+        URI endpoint = config.get(ENDPOINT);
+        boolean pathStyle = Objects.requireNonNullElse(config.get(PATH_STYLE), endpoint != null);
+        return provider.open(
+                new S3Provider.Settings(bucket, endpoint, config.get(REGION), pathStyle, config.get(CHECKSUMS)));
+    }
+}

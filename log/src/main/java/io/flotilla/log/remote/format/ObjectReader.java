@@ -1,0 +1,77 @@
+package io.flotilla.log.remote.format;
+
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Reads parts of objects with ranged requests, and returns only what passes its checksum. Blocks; thread-safe. */
+public final class ObjectReader {
+    private final ObjectStore store;
+
+    public ObjectReader(ObjectStore store) {
+        this.store = store;
+    }
+
+    /** Reads an object's index, and checks that it is the object that the manifest describes. */
+    public ObjectIndex index(RemoteObject object) throws ObjectStoreException, CorruptObjectException {
+        return index(object.origin(), object.name(), object.size(), object.indexBytes());
+    }
+
+    /**
+     * Reads the index of an object that is known only from a listing. This takes one more request.
+     *
+     * @param size bytes of the whole object
+     */
+    public ObjectIndex index(Origin origin, ObjectName name, long size)
+            throws ObjectStoreException, CorruptObjectException {
+        String key = origin.prefix() + name;
+        int trailer = ObjectIndex.TRAILER_BYTES;
+        int indexBytes = ObjectIndex.lengthFrom(key, get(key, Math.max(0, size - trailer), trailer));
+        if (indexBytes < trailer || indexBytes > size) {
+            throw new CorruptObjectException(key, "has " + size + " bytes and claims an index of " + indexBytes);
+        }
+        return index(origin, name, size, indexBytes);
+    }
+
+    private ObjectIndex index(Origin origin, ObjectName name, long size, int indexBytes)
+            throws ObjectStoreException, CorruptObjectException {
+        String key = origin.prefix() + name;
+        ObjectIndex index = ObjectIndex.decode(key, get(key, size - indexBytes, indexBytes));
+        if (!index.topicId().equals(origin.topicId())
+                || index.partition() != origin.partition()
+                || index.baseOffset() != name.baseOffset()
+                || index.endOffset() != name.endOffset()
+                || index.dataBytes() != size - indexBytes) {
+            throw new CorruptObjectException(key, "has the index of another object");
+        }
+        return index;
+    }
+
+    /** Reads consecutive blocks, at least one, in one request, and returns their batches end to end. */
+    public ByteBuffer blocks(RemoteObject object, List<Block> blocks)
+            throws ObjectStoreException, CorruptObjectException {
+        String key = object.key();
+        long start = blocks.get(0).position();
+        ByteBuffer bytes =
+                get(key, start, Math.toIntExact(blocks.get(blocks.size() - 1).endPosition() - start));
+        for (Block block : blocks) {
+            if (ObjectIndex.crcOf(bytes.slice((int) (block.position() - start), block.length())) != block.crc()) {
+                throw new CorruptObjectException(
+                        key, "fails its CRC at offsets " + block.baseOffset() + " to " + (block.endOffset() - 1));
+            }
+        }
+        return bytes;
+    }
+
+    private ByteBuffer get(String key, long position, int length) throws ObjectStoreException, CorruptObjectException {
+        ByteBuffer bytes = store.get(key, position, length).slice();
+        if (bytes.remaining() != length) {
+            throw new CorruptObjectException(key, "ends before byte " + (position + length));
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,235 @@
+package io.flotilla.log.remote.store;
+
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.ObjectStoreException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * An object store in a directory that several brokers may share: each key is the path of a file. Like a bucket, the directory must
+ * exist. If it does not, a share may be unmounted, so the store is unavailable rather than empty.
+ */
+public final class FileObjectStore implements ObjectStore {
+    /** Holds objects while they are written. */
+    private static final String INCOMING = ".incoming";
+
+    private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
+    private static final int COPY_BYTES = 256 << 10;
+
+    private final FileSystem files;
+    private final Path root;
+    private final Supplier<UUID> uniqueNames;
+
+    private FileObjectStore(FileSystem files, Path root, Supplier<UUID> uniqueNames) {
+        this.files = files;
+        this.root = root;
+        this.uniqueNames = uniqueNames;
+    }
+
+    /**
+     * Opens the store, and removes what crashed writers left a day ago or earlier.
+     *
+     * @throws ObjectStoreException if the directory does not exist or is not writable
+     */
+    public static FileObjectStore open(FileSystem files, Path root, Supplier<UUID> uniqueNames, long nowMs)
+            throws ObjectStoreException {
+        FileObjectStore store = new FileObjectStore(files, root, uniqueNames);
+        try {
+            store.requireRoot();
+            store.removeAbandoned(nowMs);
+            return store;
+        } catch (ObjectStoreException e) {
+            throw new ObjectStoreException(Kind.REFUSED, e.getMessage() + "; create or mount it", e);
+        } catch (IOException e) {
+            throw new ObjectStoreException(Kind.REFUSED, "Directory " + root + " is not writable: " + e, e);
+        }
+    }
+
+    private void removeAbandoned(long nowMs) throws IOException {
+        Path incoming = root.resolve(INCOMING);
+        files.createDirectories(incoming);
+        for (String name : files.list(incoming)) {
+            try {
+                if (nowMs - files.lastModifiedMs(incoming.resolve(name)) >= ABANDONED_MS) {
+                    files.delete(incoming.resolve(name));
+                }
+            } catch (NoSuchFileException finished) {
+                // Another broker has completed its upload meanwhile.
+            }
+        }
+    }
+
+    @Override
+    public void put(String key, Content content) throws ObjectStoreException {
+        Path file = pathOf(key);
+        Path temporary = root.resolve(INCOMING).resolve(uniqueNames.get().toString());
+        try {
+            requireRoot();
+            files.createDirectories(root.resolve(INCOMING));
+            try {
+                write(temporary, content);
+                files.createDirectories(file.getParent());
+                files.rename(temporary, file);
+            } finally {
+                files.delete(temporary);
+            }
+            // All of them: another writer may have created a parent without syncing it yet.
+            for (Path directory : parentsOf(key)) {
+                files.syncDirectory(directory);
+            }
+            files.syncDirectory(root);
+        } catch (IOException e) {
+            throw unavailable("write", key, e);
+        }
+    }
+
+    private void write(Path file, Content content) throws IOException {
+        byte[] piece = new byte[(int) Math.min(COPY_BYTES, content.length())];
+        try (InputStream in = content.open();
+                FileHandle out = files.open(file, FileSystem.Access.WRITE)) {
+            for (long position = 0; position < content.length(); position += piece.length) {
+                int length = (int) Math.min(piece.length, content.length() - position);
+                if (in.readNBytes(piece, 0, length) < length) {
+                    throw new IOException("The content is shorter than its length");
+                }
+                out.write(new ByteBuffer[] {ByteBuffer.wrap(piece, 0, length)}, 1, position);
+            }
+            out.sync();
+        }
+    }
+
+    @Override
+    public ByteBuffer get(String key, long position, int length) throws ObjectStoreException {
+        try (FileHandle file = files.open(pathOf(key), FileSystem.Access.READ)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Math.min(length, file.size() - position)));
+            int read = file.read(bytes, position);
+            return bytes.position(0).limit(read);
+        } catch (NoSuchFileException e) {
+            requireRoot();
+            throw new ObjectStoreException(Kind.NOT_FOUND, "Object " + key + " does not exist in " + root, e);
+        } catch (IOException e) {
+            throw unavailable("read", key, e);
+        }
+    }
+
+    @Override
+    public Page list(String prefix, String after) throws ObjectStoreException {
+        try {
+            // A directory sorts before all that it holds, so the queue yields the files in the order of their keys.
+            Queue<String> paths = new PriorityQueue<>();
+            enqueue(paths, "", files.list(root), prefix, after);
+            List<Listed> objects = new ArrayList<>();
+            while (!paths.isEmpty() && objects.size() <= MAX_KEYS) {
+                String path = paths.remove();
+                try {
+                    enqueue(paths, path + "/", files.list(root.resolve(path)), prefix, after);
+                } catch (NotDirectoryException | NoSuchFileException notADirectory) {
+                    if (path.startsWith(prefix) && path.compareTo(after) > 0) {
+                        addUnlessDeleted(objects, path);
+                    }
+                }
+            }
+            return new Page(
+                    List.copyOf(objects.subList(0, Math.min(objects.size(), MAX_KEYS))), objects.size() > MAX_KEYS);
+        } catch (IOException e) {
+            throw unavailable("list", prefix, e);
+        }
+    }
+
+    /** Adds the entries of a directory that may be or hold a wanted key. */
+    private static void enqueue(Queue<String> paths, String parent, List<String> names, String prefix, String after) {
+        for (String name : names) {
+            String path = parent + name;
+            String inside = path + "/";
+            if (!path.equals(INCOMING)
+                    && (path.startsWith(prefix) || prefix.startsWith(inside))
+                    && (inside.compareTo(after) > 0 || after.startsWith(inside))) {
+                paths.add(path);
+            }
+        }
+    }
+
+    private void addUnlessDeleted(List<Listed> objects, String key) throws IOException {
+        try (FileHandle file = files.open(root.resolve(key), FileSystem.Access.READ)) {
+            objects.add(new Listed(key, file.size()));
+        } catch (NoSuchFileException deleted) {
+            // A listing may miss what is deleted while it runs.
+        }
+    }
+
+    @Override
+    public void delete(List<String> keys) throws ObjectStoreException {
+        requireRoot();
+        SortedSet<Path> deepestFirst = new TreeSet<Path>().descendingSet();
+        try {
+            for (String key : keys) {
+                files.delete(pathOf(key));
+                deepestFirst.addAll(parentsOf(key));
+            }
+            for (Path directory : deepestFirst) {
+                try {
+                    files.delete(directory);
+                } catch (DirectoryNotEmptyException inUse) {
+                    files.syncDirectory(directory);
+                }
+            }
+            files.syncDirectory(root);
+        } catch (IOException e) {
+            throw unavailable("delete", keys.size() + " objects", e);
+        }
+    }
+
+    /** The directories between a key's file and the root, innermost first. */
+    private List<Path> parentsOf(String key) {
+        List<Path> parents = new ArrayList<>();
+        for (int slash = key.lastIndexOf('/'); slash > 0; slash = key.lastIndexOf('/', slash - 1)) {
+            parents.add(root.resolve(key.substring(0, slash)));
+        }
+        return parents;
+    }
+
+    private Path pathOf(String key) {
+        for (String part : key.split("/", -1)) {
+            if (part.isEmpty() || part.equals(".") || part.equals("..")) {
+                throw new IllegalArgumentException("Invalid key: " + key);
+            }
+        }
+        return root.resolve(key);
+    }
+
+    private void requireRoot() throws ObjectStoreException {
+        boolean exists;
+        try {
+            exists = files.exists(root);
+        } catch (IOException e) {
+            throw new ObjectStoreException(Kind.UNAVAILABLE, "Directory " + root + " is unreachable: " + e, e);
+        }
+        if (!exists) {
+            throw new ObjectStoreException(Kind.UNAVAILABLE, "Directory " + root + " does not exist");
+        }
+    }
+
+    private ObjectStoreException unavailable(String verb, String what, IOException cause) {
+        return cause instanceof ObjectStoreException known
+                ? known
+                : new ObjectStoreException(
+                        Kind.UNAVAILABLE, "Failed to " + verb + " " + what + " in " + root + ": " + cause, cause);
+    }
+}

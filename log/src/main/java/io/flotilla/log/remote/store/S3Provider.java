@@ -1,0 +1,31 @@
+package io.flotilla.log.remote.store;
+
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/** Opens S3 stores. Module {@code s3} provides it through {@link java.util.ServiceLoader}, so that the broker does not depend on AWS's SDK. */
+public interface S3Provider {
+    /**
+     * How to reach a bucket.
+     *
+     * @param endpoint null for AWS
+     * @param region null to find it as the SDK does
+     * @param pathStyle whether the bucket's name goes into the path instead of the host name
+     * @param checksums whether uploads carry the SDK's checksums, which some other stores refuse
+     */
+    record Settings(
+            StoreUrl.Bucket bucket,
+            @Nullable URI endpoint,
+            @Nullable String region,
+            boolean pathStyle,
+            boolean checksums) {}
+
+    /**
+     * Opens a store and tries it. Blocks for a few seconds at most; a store that does not answer is opened anyway.
+     *
+     * @throws ObjectStoreException if the bucket, region or credentials are wrong; the message says which
+     */
+    ObjectStore open(Settings settings) throws ObjectStoreException;
+}

@@ -1,0 +1,54 @@
+package io.flotilla.log.remote.store;
+
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The value of {@code remote.storage.url}. Its {@code toString} is the URL. */
+public sealed interface StoreUrl {
+    /** The forms of a URL, for messages. */
+    String FORMS = "s3://BUCKET/PREFIX or file:///DIR";
+
+    /** A directory that all brokers share. */
+    record Directory(Path path) implements StoreUrl {
+        @Override
+        public String toString() {
+            return "file://" + path;
+        }
+    }
+
+    /**
+     * A part of an S3 bucket.
+     *
+     * @param prefix empty, or ends with a slash
+     */
+    record Bucket(String name, String prefix) implements StoreUrl {
+        private static final Pattern FORM =
+                Pattern.compile("s3://([a-z0-9][a-z0-9._-]{1,61}[a-z0-9])((?:/(?!\\.\\.?(?:/|$))[\\w.=-]+)*)/?");
+
+        @Override
+        public String toString() {
+            return "s3://" + name + "/" + prefix;
+        }
+    }
+
+    /**
+     * Reads a URL.
+     *
+     * @throws IllegalArgumentException saying what is allowed
+     */
+    static StoreUrl parse(String text) {
+        Matcher bucket = Bucket.FORM.matcher(text);
+        if (text.startsWith("file:///")) {
+            return new Directory(Path.of(text.substring("file://".length())).normalize());
+        } else if (bucket.matches()) {
+            String path = bucket.group(2);
+            return new Bucket(bucket.group(1), path.isEmpty() ? "" : path.substring(1) + "/");
+        } else if (text.startsWith("s3://")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not allowed; a bucket name has 3 to 63 lowercase"
+                            + " letters, digits, dots and hyphens, and a prefix has letters, digits and . _ - = between slashes");
+        }
+        throw new IllegalArgumentException("'" + text + "' is not allowed; must be " + FORMS);
+    }
+}
