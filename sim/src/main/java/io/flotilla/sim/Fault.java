@@ -59,7 +59,7 @@ enum Fault {
     /** A broker ceases to be a voter of the metadata, or becomes one again. */
     VOTERS(3_000),
     /** A broker is decommissioned, or that is cancelled. It takes more than three brokers. */
-    DECOMMISSION(2_000),
+    DECOMMISSION(800),
     /** A broker is in maintenance for a while. */
     MAINTENANCE(3_000);
 

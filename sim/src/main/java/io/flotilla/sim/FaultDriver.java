@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Lets faults happen to a cluster. Each seed draws which of the allowed kinds come at all, and how often: a run with few kinds
@@ -118,7 +119,7 @@ final class FaultDriver {
             case DELETE_RECORDS -> admin.deleteRecords();
             case RETENTION -> admin.changeRetention();
             case VOTERS -> admin.changeVoters(fewestVoters());
-            case DECOMMISSION -> decommission(1 + random.nextInt(cluster.size()));
+            case DECOMMISSION -> decommission();
             case MAINTENANCE -> balance.maintain();
         }
     }
@@ -133,10 +134,13 @@ final class FaultDriver {
         return loses ? 3 : 2;
     }
 
-    private void decommission(int broker) {
-        if (admin.mayLoseVote(broker, fewestVoters())) {
-            balance.decommission(broker);
-        }
+    private void decommission() {
+        int first = random.nextInt(cluster.size());
+        IntStream.range(first, first + cluster.size())
+                .map(position -> 1 + position % cluster.size())
+                .filter(broker -> admin.mayLoseVote(broker, fewestVoters()))
+                .findFirst()
+                .ifPresent(balance::decommission);
     }
 
     private boolean damagesFiles() {
