@@ -20,7 +20,7 @@ data ConsumerGroupMemberMetadataValue versions 0 flexible 0+
   subscribedTopicRegex   string?
   rebalanceTimeoutMs     int32           = -1
   serverAssignor         string?
-  classicMemberMetadata  ClassicMember?  tag 0 = null
+  classicMemberMetadata  ClassicMember?  tag 0
     sessionTimeoutMs     int32
     supportedProtocols   []ClassicProtocol
       name               string
@@ -43,7 +43,7 @@ data ConsumerGroupCurrentMemberAssignmentValue versions 0 flexible 0+
   assignedPartitions           []AssignedTopic
     topicId                    uuid
     partitions                 []int32
-    assignmentEpochs           []int32?  tag 0 = null
+    assignmentEpochs           []int32?  tag 0
   partitionsPendingRevocation  []AssignedTopic
 
 data ConsumerGroupRegularExpressionValue versions 0 flexible 0+

@@ -8,7 +8,7 @@ data StreamsGroupMetadataValue versions 0 flexible 0+
   epoch                   int32
   metadataHash            int64
   validatedTopologyEpoch  int32      = -1 tag 0
-  lastAssignmentConfigs   []Config?  = null tag 1
+  lastAssignmentConfigs   []Config?  tag 1
     key                   string
     value                 string
 
@@ -64,7 +64,7 @@ data StreamsGroupCurrentMemberAssignmentValue versions 0 flexible 0+
   activeTasks                    []TaskIds
     subtopologyId                string
     partitions                   []int32
-    assignmentEpochs             []int32?  = null tag 0
+    assignmentEpochs             []int32?  tag 0
   standbyTasks                   []TaskIds
   warmupTasks                    []TaskIds
   activeTasksPendingRevocation   []TaskIds

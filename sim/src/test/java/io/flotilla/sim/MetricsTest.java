@@ -225,8 +225,8 @@ class MetricsTest {
 
     @Test
     void theLimitDropsPartitionsBeforeTopicsAndGroups() throws IOException {
-        // Broker 2 has two series of the group and four of each of its two topics; its partitions would take seven.
-        start(Map.of("metrics.per.partition.enable", "true", "metrics.max.series", "10"), 2, 4, 5);
+        // Broker 2 has three series of the group and four of each of its two topics; its partitions would take seven.
+        start(Map.of("metrics.per.partition.enable", "true", "metrics.max.series", "11"), 2, 4, 5);
         commit("g", 0);
         assertThat(scrape(2)).containsKeys(LAG_RECORDS, SIZE).containsEntry(DROPPED, 7L);
         assertThat(scrape(4))

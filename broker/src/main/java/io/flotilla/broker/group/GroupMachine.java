@@ -259,6 +259,9 @@ public final class GroupMachine implements CoordinatorMachine {
     @Override
     public void loaded() {
         loading = false;
+        // A group that only ever had offsets ends with them, whether or not compaction has removed their records yet.
+        groups.values()
+                .removeIf(group -> group.protocolType == null && group.offsets.isEmpty() && !offsets.hasPending(group));
         groups.values().forEach(this::resume);
         ids.types().forEach(GroupType::loaded);
         retention.start();

@@ -85,6 +85,9 @@ final class CodecGenerator {
         }
         if (field.type() instanceof Type.Nested nested) {
             String read = nested.struct().name() + ".read(" + in + ", version, limit)";
+            if (field.isNullableStruct() && field.isTagged()) {
+                return "Decode.unsignedVarint(%s) > 0 ? %s : null".formatted(in, read);
+            }
             return field.nullable().isEmpty()
                     ? read
                     : "Decode.present(%s, %s) ? %s : null".formatted(in, nullable, read);
@@ -149,6 +152,9 @@ final class CodecGenerator {
             java.line(
                     "Encode.array(out, version, %s, %s, %s, \"%s\", %s);",
                     name, flexible, nullable, label(field), elementWriter(array.element(), field));
+        } else if (field.isNullableStruct() && field.isTagged()) {
+            java.line("Encode.unsignedVarint(out, %s == null ? 0 : 1);", name);
+            java.when(name + " != null", () -> java.line("%s.write(out, version);", name));
         } else if (field.type() instanceof Type.Nested nested) {
             String present = field.nullable().isEmpty()
                     ? "true"
@@ -251,9 +257,11 @@ final class CodecGenerator {
         }
     }
 
-    /** A nullable struct is tagged only when it is there, and still starts with the byte that says so. */
+    /** A nullable struct starts with a byte that says whether it is there; under a tag, null is 0 instead of -1. */
     private String taggedSize(Field field) {
-        return (field.isNullableStruct() ? "1 + " : "") + sizeExpression(field);
+        return field.isNullableStruct()
+                ? "%s == null ? 1 : 1 + %s".formatted(field.reference(), sizeExpression(field))
+                : sizeExpression(field);
     }
 
     private String sizeExpression(Field field) {

@@ -257,8 +257,8 @@ public final class SchemaParser {
                 if (!flexibleVersions.covers(versions)) {
                     throw error(line, "a tagged field exists in flexible versions only");
                 }
-                if (field.type() == Type.Scalar.RECORDS || (field.isNullableStruct() && !"null".equals(defaultValue))) {
-                    throw error(line, "records, and nullable structs that do not default to null, cannot be tagged");
+                if (field.type() == Type.Scalar.RECORDS) {
+                    throw error(line, "records cannot be tagged");
                 }
             }
             if (defaultValue != null && !isDefault(field)) {

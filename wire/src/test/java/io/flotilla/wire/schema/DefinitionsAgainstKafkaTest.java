@@ -177,7 +177,8 @@ class DefinitionsAgainstKafkaTest {
         }
 
         private static String defaultOf(JsonNode field) {
-            if (!field.has("default")) {
+            // Kafka's generator takes JSON's null for no default; the default null is the string "null".
+            if (!field.hasNonNull("default")) {
                 return "";
             }
             String text = field.get("default").asText();

@@ -92,7 +92,7 @@ class SchemaParserTest {
             string = none       | 'none' cannot be the default of this field
             int32 tag 0         | a tagged field exists in flexible versions only
             int32 1+ tag x      | 'x' is not a number
-            records 1+ tag 0    | cannot be tagged
+            records 1+ tag 0    | records cannot be tagged
             int32?              | only strings, bytes, records, arrays and structs can be null
             string?3+           | versions 3+ are not within 0-2
             int32 inflexible    | only strings can be inflexible

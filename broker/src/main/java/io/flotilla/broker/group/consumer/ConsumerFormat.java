@@ -62,7 +62,8 @@ final class ConsumerFormat implements GroupFormat<ConsumerState, ConsumerMember,
                 .subscribedTopicNames(List.copyOf(member.topics()))
                 .subscribedTopicRegex(member.regex())
                 .rebalanceTimeoutMs(member.rebalanceTimeoutMs())
-                .serverAssignor(member.assignor());
+                .serverAssignor(member.assignor())
+                .classicMemberMetadata(null);
         ConsumerMember.Classic classic = member.classic();
         if (classic != null) {
             List<ClassicProtocol> protocols = classic.protocols().stream()
@@ -85,10 +86,14 @@ final class ConsumerFormat implements GroupFormat<ConsumerState, ConsumerMember,
                 Objects.requireNonNullElse(value.subscribedTopicRegex(), ""),
                 value.rebalanceTimeoutMs(),
                 value.serverAssignor(),
-                value.classicMemberMetadata() == null ? null : readClassic(value.classicMemberMetadata()));
+                readClassic(value.classicMemberMetadata()));
     }
 
-    private static ConsumerMember.Classic readClassic(ClassicMember value) {
+    /** A record without this tagged field reads as one without protocols. */
+    private static ConsumerMember.@Nullable Classic readClassic(@Nullable ClassicMember value) {
+        if (value == null || value.supportedProtocols().isEmpty()) {
+            return null;
+        }
         List<Protocol> protocols = value.supportedProtocols().stream()
                 .map(protocol -> new Protocol(protocol.name(), protocol.metadata()))
                 .toList();

@@ -148,7 +148,7 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
     /** Standbys commit no offsets, so Kafka stores no epochs for them. */
     private static List<TaskIds> standbys(SortedMap<TaskCopy, Integer> held) {
         return TaskCopy.list(
-                held.keySet(), STANDBY, (subtopology, partitions) -> new TaskIds(subtopology, partitions, null));
+                held.keySet(), STANDBY, (subtopology, partitions) -> new TaskIds(subtopology, partitions, List.of()));
     }
 
     private static SortedMap<TaskCopy, Integer> held(List<TaskIds> active, List<TaskIds> standby, int memberEpoch) {

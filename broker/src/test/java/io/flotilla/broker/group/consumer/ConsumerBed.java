@@ -7,7 +7,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.coordinator.Timers;
-import io.flotilla.broker.env.SystemRandom;
+import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupPlugins;
@@ -30,10 +30,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 
 /** One coordinator in virtual time, with the group {@code g} and the topic {@code t} of four partitions. */
 final class ConsumerBed {
@@ -46,6 +49,20 @@ final class ConsumerBed {
     final TopicInfo topic = metadata.addTopic("t", 4);
     /** Work for other threads; {@link #settle} runs it. */
     final Queue<Runnable> background = new ArrayDeque<>();
+
+    private final RandomSource random = new RandomSource() {
+        private long ids;
+
+        @Override
+        public RandomGenerator newGenerator() {
+            return new Random(1);
+        }
+
+        @Override
+        public UUID newUuid() {
+            return new UUID(0, ++ids);
+        }
+    };
 
     TestPartition partition;
     private final BrokerConfig config;
@@ -72,7 +89,7 @@ final class ConsumerBed {
                 metadata::image,
                 background::add,
                 List.of(context -> new ConsumerGroups(context, ConsumerSettings.of(config))));
-        return new GroupMachine(GroupSettings.of(config), loop, new SystemRandom(), timers, () -> 1 << 20, plugins);
+        return new GroupMachine(GroupSettings.of(config), loop, random, timers, () -> 1 << 20, plugins);
     }
 
     void failOver() {
