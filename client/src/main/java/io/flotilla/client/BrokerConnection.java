@@ -95,12 +95,12 @@ final class BrokerConnection implements AutoCloseable {
                 .clientSoftwareVersion("1")
                 .build();
         short version = ApiKey.API_VERSIONS.highestVersion();
-        ByteBuf body = exchange(request, version, timeoutMs);
+        ByteBuf body = exchange(request, version, timeoutMs, MAX_RESPONSE_BYTES);
         // Every version begins with the error code, and a broker that knows only older ones answers in version 0
         // (KIP-511).
         if (body.getShort(body.readerIndex()) == ErrorCode.UNSUPPORTED_VERSION.code()) {
             version = 0;
-            body = exchange(request, version, timeoutMs);
+            body = exchange(request, version, timeoutMs, MAX_RESPONSE_BYTES);
         }
         ApiVersionsResponse response = (ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, version);
         ClientException.check(response.errorCode(), "asking " + address + " for its versions", null);
@@ -124,9 +124,14 @@ final class BrokerConnection implements AutoCloseable {
 
     /** Sends a request and waits for its answer, at most {@code timeoutMs}. */
     <R extends ApiMessage> R call(ApiMessage request, Class<R> responseType, int timeoutMs) {
+        return callClipped(request, responseType, timeoutMs, MAX_RESPONSE_BYTES);
+    }
+
+    /** Like {@link #call}, but reads a response of more than {@code maxBytes} as a {@link ClippedFrame}, and then closes. */
+    <R extends ApiMessage> R callClipped(ApiMessage request, Class<R> responseType, int timeoutMs, int maxBytes) {
         ApiKey api = apiOf(request);
         short version = versionOf(api);
-        return responseType.cast(read(api, exchange(request, version, timeoutMs), version));
+        return responseType.cast(read(api, exchange(request, version, timeoutMs, maxBytes), version));
     }
 
     /** Sends a request that has no answer: a produce with acks=0. */
@@ -148,7 +153,7 @@ final class BrokerConnection implements AutoCloseable {
         return version;
     }
 
-    private ByteBuf exchange(ApiMessage request, short version, int timeoutMs) {
+    private ByteBuf exchange(ApiMessage request, short version, int timeoutMs, int maxBytes) {
         int sent = write(request, version);
         try {
             socket.setSoTimeout(timeoutMs);
@@ -156,9 +161,7 @@ final class BrokerConnection implements AutoCloseable {
             if (length < 0 || length > MAX_RESPONSE_BYTES) {
                 throw new IOException("a response of " + length + " bytes");
             }
-            byte[] bytes = new byte[length];
-            in.readFully(bytes);
-            ByteBuf frame = Unpooled.wrappedBuffer(bytes);
+            ByteBuf frame = length > maxBytes ? readClipped(length) : readFully(length);
             int received = ResponseHeader.read(frame, apiOf(request).responseHeaderVersion(version))
                     .correlationId();
             if (received != sent) {
@@ -171,6 +174,19 @@ final class BrokerConnection implements AutoCloseable {
         } catch (IOException | MalformedMessageException e) {
             throw broken(e, apiOf(request));
         }
+    }
+
+    private ByteBuf readFully(int length) throws IOException {
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return Unpooled.wrappedBuffer(bytes);
+    }
+
+    /** Closing spares the broker from sending the rest. */
+    private ByteBuf readClipped(int length) throws IOException {
+        ByteBuf head = readFully(Math.min(length, ClippedFrame.HEAD_BYTES));
+        close();
+        return ClippedFrame.of(head, length);
     }
 
     private int write(ApiMessage request, short version) {

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class GroupInspector {
     private final KafkaClient client;
     private final TopicDirectory directory;
-    private final SortedMap<String, Found> found = new TreeMap<>();
+    private final SortedMap<String, Collected> found = new TreeMap<>();
 
     /** @param lags those that the coordinator knows: of a share group, which finishes records out of order */
-    private record Found(
+    private record Collected(
             GroupType type, Membership membership, Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> lags) {
         /** The partitions that the group has an offset for or has assigned, with the members that have them. */
         SortedMap<TopicPartition, List<Member>> partitions() {
@@ -66,12 +66,12 @@ final class GroupInspector {
             new ShareOffsets(client, coordinator)
                     .readAll(existing)
                     .forEach((id, figures) -> found.put(
-                            id, new Found(type, requireNonNull(byId.get(id)), figures.starts(), figures.lags())));
+                            id, new Collected(type, requireNonNull(byId.get(id)), figures.starts(), figures.lags())));
         } else {
             new CommittedOffsets(client, coordinator)
                     .readAll(existing, directory)
                     .forEach((id, offsets) ->
-                            found.put(id, new Found(type, requireNonNull(byId.get(id)), offsets, Map.of())));
+                            found.put(id, new Collected(type, requireNonNull(byId.get(id)), offsets, Map.of())));
         }
         return true;
     }
@@ -84,7 +84,7 @@ final class GroupInspector {
         return found.values().stream().map(group -> describe(group, ends)).toList();
     }
 
-    private static Group describe(Found group, Map<TopicPartition, Long> ends) {
+    private static Group describe(Collected group, Map<TopicPartition, Long> ends) {
         List<Progress> progress = new ArrayList<>();
         group.partitions().forEach((partition, owners) -> {
             Long end = ends.get(partition);

@@ -5,8 +5,7 @@ import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteGroupsResponse;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
-import io.flotilla.wire.message.MetadataResponse;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,36 +26,75 @@ public final class Groups {
 
     /** All groups of all brokers, ordered by id. */
     public List<Listed> list() {
-        return client.retrying(() -> {
-            List<Listed> groups = new ArrayList<>();
-            for (MetadataResponse.Broker broker :
-                    client.metadata(List.of(), false).brokers()) {
-                int id = broker.nodeId();
-                ListGroupsResponse response =
-                        client.call(id, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
-                ClientException.check(response.errorCode(), "listing the groups of broker " + id, null);
-                for (ListGroupsResponse.Group group : response.groups()) {
-                    GroupType type = GroupType.of(group.groupType());
-                    groups.add(new Listed(group.groupId(), type, group.groupState(), group.protocolType(), id));
-                }
-            }
-            groups.sort(Comparator.comparing(Listed::id));
-            return groups;
-        });
+        return client.retrying(() -> client.metadata(List.of(), false).brokers().stream()
+                .flatMap(broker -> listOf(broker.nodeId()).stream())
+                .sorted(Comparator.comparing(Listed::id))
+                .toList());
+    }
+
+    /** Like {@link #list}, but does not wait for brokers that are down. */
+    public Partial<Listed> listAvailable() {
+        return Partial.fromBrokers(client, this::listOf).sorted(Comparator.comparing(Listed::id));
+    }
+
+    private List<Listed> listOf(int broker) {
+        ListGroupsResponse response =
+                client.call(broker, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+        ClientException.check(response.errorCode(), "listing the groups of broker " + broker, null);
+        return response.groups().stream()
+                .map(group -> new Listed(
+                        group.groupId(),
+                        GroupType.of(group.groupType()),
+                        group.groupState(),
+                        group.protocolType(),
+                        broker))
+                .toList();
     }
 
     /** Describes all groups, ordered by id, with a few requests to each broker however many groups there are. */
     public List<Group> describeAll() {
         return client.retrying(() -> {
             GroupInspector inspector = new GroupInspector(client);
-            list().stream()
-                    .collect(Collectors.groupingBy(
-                            Listed::coordinator,
-                            Collectors.groupingBy(Listed::type, Collectors.mapping(Listed::id, Collectors.toList()))))
-                    .forEach((coordinator, byType) ->
-                            byType.forEach((type, ids) -> inspector.add(coordinator, type, ids)));
+            batches(list()).forEach(batch -> add(inspector, batch));
             return inspector.groups();
         });
+    }
+
+    /** Like {@link #describeAll} for some groups, but leaves out those whose coordinator is down or refuses. */
+    public List<Group> describeAvailable(List<Listed> groups) {
+        GroupInspector inspector = client.retrying(() -> new GroupInspector(client));
+        batches(groups).forEach(batch -> addAvailable(inspector, batch));
+        return inspector.groups();
+    }
+
+    private static void addAvailable(GroupInspector inspector, List<Listed> batch) {
+        try {
+            add(inspector, batch);
+        } catch (ClientException e) {
+            if (!e.isDenial() && !e.retriable()) {
+                throw e;
+            }
+            if (e.isDenial() && batch.size() > 1) {
+                // One group that reads a forbidden topic must not hide the others.
+                batch.forEach(group -> addAvailable(inspector, List.of(group)));
+            }
+        }
+    }
+
+    /** Splits groups by coordinator and type, so that one request describes each part. */
+    private static Collection<List<Listed>> batches(List<Listed> groups) {
+        return groups.stream()
+                .collect(Collectors.groupingBy(
+                        group -> List.of(group.coordinator(), group.type().name())))
+                .values();
+    }
+
+    private static void add(GroupInspector inspector, List<Listed> batch) {
+        Listed first = batch.get(0);
+        inspector.add(
+                first.coordinator(),
+                first.type(),
+                batch.stream().map(Listed::id).toList());
     }
 
     /** Describes a group, if it exists. */

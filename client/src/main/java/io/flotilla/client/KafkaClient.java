@@ -167,6 +167,11 @@ public final class KafkaClient implements AutoCloseable {
         return call(brokerId, request, responseType, timeoutMs());
     }
 
+    /** Asks one broker, and reads a response of more than {@code maxBytes} as a {@link ClippedFrame}. */
+    <R extends ApiMessage> R callClipped(int brokerId, ApiMessage request, Class<R> responseType, int maxBytes) {
+        return connection(brokerId).callClipped(request, responseType, timeoutMs(), maxBytes);
+    }
+
     /** Sends one broker a request that has no answer. */
     void send(int brokerId, ApiMessage request) {
         connection(brokerId).send(request);

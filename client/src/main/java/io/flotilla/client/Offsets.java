@@ -66,10 +66,15 @@ public final class Offsets {
     /** Asks once, and leaves out the partitions without an answer: a description must not wait for a broker that is down. */
     SortedMap<TopicPartition, Long> available(
             TopicDirectory directory, Collection<TopicPartition> partitions, long timestamp) {
+        return available(directory, partitions, timestamp, Isolation.READ_UNCOMMITTED);
+    }
+
+    SortedMap<TopicPartition, Long> available(
+            TopicDirectory directory, Collection<TopicPartition> partitions, long timestamp, Isolation isolation) {
         SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
         directory.byLeader(partitions).forEach((leader, led) -> {
             try {
-                collect(ask(leader, led, timestamp, Isolation.READ_UNCOMMITTED), offsets);
+                collect(ask(leader, led, timestamp, isolation), offsets);
             } catch (ClientException e) {
                 if (!e.retriable()) {
                     throw e;

@@ -59,11 +59,16 @@ final class TopicDirectory {
         return nameOrEmpty.isEmpty() ? names.getOrDefault(id, id.toString()) : nameOrEmpty;
     }
 
+    /** The leader's broker id, or -1 if the partition has none or does not exist. */
+    int leader(TopicPartition partition) {
+        return leaders.getOrDefault(partition, -1);
+    }
+
     /** Groups partitions by their leader. Leaves out those that have none or do not exist. */
     SortedMap<Integer, List<TopicPartition>> byLeader(Collection<TopicPartition> partitions) {
         SortedMap<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
         for (TopicPartition partition : partitions) {
-            int leader = leaders.getOrDefault(partition, -1);
+            int leader = leader(partition);
             if (leader >= 0) {
                 byLeader.computeIfAbsent(leader, id -> new ArrayList<>()).add(partition);
             }

@@ -12,7 +12,6 @@ import io.flotilla.wire.message.ListTransactionsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.flotilla.wire.message.WriteTxnMarkersResponse;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -70,51 +69,69 @@ public final class Transactions {
                 .stateFilters(states)
                 .producerIdFilters(producerIds)
                 .build();
-        return client.retrying(() -> {
-            List<Listed> all = new ArrayList<>();
-            for (MetadataResponse.Broker broker :
-                    client.metadata(List.of(), false).brokers()) {
-                int id = broker.nodeId();
-                ListTransactionsResponse response = client.call(id, request, ListTransactionsResponse.class);
-                ClientException.check(response.errorCode(), "listing the transactions of broker " + id, null);
-                for (ListTransactionsResponse.Transaction one : response.transactionStates()) {
-                    all.add(new Listed(one.transactionalId(), one.transactionState(), one.producerId(), id));
-                }
-            }
-            all.sort(Comparator.comparing(Listed::id));
-            return all;
-        });
+        return client.retrying(() -> client.metadata(List.of(), false).brokers().stream()
+                .flatMap(broker -> list(broker.nodeId(), request).stream())
+                .sorted(Comparator.comparing(Listed::id))
+                .toList());
+    }
+
+    private List<Listed> list(int broker, ListTransactionsRequest request) {
+        ListTransactionsResponse response = client.call(broker, request, ListTransactionsResponse.class);
+        ClientException.check(response.errorCode(), "listing the transactions of broker " + broker, null);
+        return response.transactionStates().stream()
+                .map(one -> new Listed(one.transactionalId(), one.transactionState(), one.producerId(), broker))
+                .toList();
+    }
+
+    /** Describes the open transactions, oldest first, with two requests to each broker. Does not wait for brokers that are down. */
+    public Partial<Transaction> describeOpen() {
+        ListTransactionsRequest request = ListTransactionsRequest.builder()
+                .stateFilters(
+                        STATES.stream().filter(state -> !ENDED.contains(state)).toList())
+                .build();
+        return Partial.fromBrokers(client, broker -> {
+                    List<String> ids =
+                            list(broker, request).stream().map(Listed::id).toList();
+                    return describe(broker, ids).stream()
+                            .filter(Transaction::isOpen)
+                            .toList();
+                })
+                .sorted(Comparator.comparingLong(Transaction::startTimeMs));
     }
 
     /** Describes a transactional id; empty if the coordinator does not know it. */
     public Optional<Transaction> describe(String id) {
-        DescribeTransactionsRequest request = DescribeTransactionsRequest.builder()
-                .transactionalIds(List.of(id))
-                .build();
-        return client.retrying(() -> {
-            int coordinator = client.transactionCoordinator(id);
-            DescribeTransactionsResponse.Transaction found = client.call(
-                            coordinator, request, DescribeTransactionsResponse.class)
-                    .transactionStates()
-                    .get(0);
-            if (found.errorCode() == ErrorCode.TRANSACTIONAL_ID_NOT_FOUND.code()) {
-                return Optional.empty();
-            }
-            ClientException.check(found.errorCode(), "describing transactional id " + id, null);
-            List<TopicPartition> partitions = found.topics().stream()
-                    .flatMap(topic -> topic.partitions().stream().map(n -> new TopicPartition(topic.topic(), n)))
-                    .sorted()
-                    .toList();
-            return Optional.of(new Transaction(
-                    id,
-                    found.transactionState(),
-                    found.producerId(),
-                    found.producerEpoch(),
-                    coordinator,
-                    found.transactionTimeoutMs(),
-                    found.transactionStartTimeMs(),
-                    partitions));
-        });
+        return client.retrying(() -> describe(client.transactionCoordinator(id), List.of(id)).stream()
+                .findFirst());
+    }
+
+    private List<Transaction> describe(int coordinator, List<String> ids) {
+        if (ids.isEmpty()) {
+            return List.of();
+        }
+        DescribeTransactionsRequest request =
+                DescribeTransactionsRequest.builder().transactionalIds(ids).build();
+        return client.call(coordinator, request, DescribeTransactionsResponse.class).transactionStates().stream()
+                .filter(found -> found.errorCode() != ErrorCode.TRANSACTIONAL_ID_NOT_FOUND.code())
+                .map(found -> transaction(found, coordinator))
+                .toList();
+    }
+
+    private static Transaction transaction(DescribeTransactionsResponse.Transaction found, int coordinator) {
+        ClientException.check(found.errorCode(), "describing transactional id " + found.transactionalId(), null);
+        List<TopicPartition> partitions = found.topics().stream()
+                .flatMap(topic -> TopicPartition.all(topic.topic(), topic.partitions()))
+                .sorted()
+                .toList();
+        return new Transaction(
+                found.transactionalId(),
+                found.transactionState(),
+                found.producerId(),
+                found.producerEpoch(),
+                coordinator,
+                found.transactionTimeoutMs(),
+                found.transactionStartTimeMs(),
+                partitions);
     }
 
     /** Raises the epoch of a transactional id, which fences its producer and aborts its ongoing transaction. */

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -135,7 +136,7 @@ public final class FakeKafka implements AutoCloseable {
                     return;
                 }
             }
-        } catch (EOFException e) {
+        } catch (EOFException | SocketException e) {
             // The client is done.
         } catch (IOException e) {
             if (!closed) {
