@@ -41,6 +41,11 @@ data ClusterPartitionsRecord versions 0 flexible 0+
 data ClusterTopicRemovalRecord versions 0 flexible 0+
   topicId       uuid
 
+# A deleted topic may still have objects in the object store. Since format version 3.
+data ClusterRemoteDeletionRecord versions 0 flexible 0+
+  topicId       uuid
+  done          bool       # the objects are gone
+
 # One configuration value; null takes it back.
 data ClusterConfigRecord versions 0 flexible 0+
   resourceType  int8       # Kafka's ConfigResource.Type: 2 topic, 4 broker, 32 group (since format version 3)

@@ -101,6 +101,7 @@ public final class Broker {
         all.add(new BalanceComponent(parts, controller.leader()));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));
+        all.add(new TierComponent(parts, controller.leader()));
         all.add(new MetricsComponent(parts, groups, shareState.offsets()));
         if (http) {
             all.add(new HttpComponent(parts));

@@ -18,10 +18,17 @@ public final class LogRetention {
     private final PartitionLog log;
     private final LogWriter writer;
     private final PendingSnapshots snapshots;
+    private final LogRules rules;
+
+    /** The offset below which segments were last released. */
+    private long releasedBelow;
+
     /** Those forgotten since that was last written down. */
     private int forgottenProducers;
 
-    LogRetention(PartitionLog log, LogWriter writer, PendingSnapshots snapshots) {
+    LogRetention(PartitionLog log, LogWriter writer, PendingSnapshots snapshots, LogRules rules) {
+        this.rules = rules;
+        this.releasedBelow = rules.dropsSegmentsBelow(log.state());
         this.log = log;
         this.writer = writer;
         this.snapshots = snapshots;
@@ -46,10 +53,14 @@ public final class LogRetention {
         releaseSegments();
     }
 
-    /** The log start or the local start has moved: drops the segments below it. */
+    /** Drops the segments below the log start or the local start, if one of them has moved. */
     void releaseSegments() {
         LogState state = log.state();
-        long offset = state.neededOffset();
+        long offset = rules.dropsSegmentsBelow(state);
+        if (offset == releasedBelow) {
+            return;
+        }
+        releasedBelow = offset;
         boolean allGone = offset == state.endOffset() && state.committedIndex() == state.lastIndex();
         if (allGone && offset > state.active().baseOffset() && log.isUsable()) {
             // Else the active segment would be kept with nothing in it that counts.
@@ -75,7 +86,7 @@ public final class LogRetention {
         if (!log.isUsable()) {
             return;
         }
-        List<Segment> removed = log.state().removeSegmentsBelow(log.state().neededOffset());
+        List<Segment> removed = log.state().removeSegmentsBelow(rules.dropsSegmentsBelow(log.state()));
         if (!removed.isEmpty()) {
             writeSnapshot(removed);
         }

@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.segment.LogState;
 import io.flotilla.log.snapshot.Snapshot;
 
 /**
@@ -25,6 +26,21 @@ public class LogRules {
     /** Markers from here on stay: a replica that lacks one, or copies the records that it decides, would give those another outcome. */
     long markersBelow(long offsetEverywhere) {
         return offsetEverywhere;
+    }
+
+    /** Segments below this offset go: a committed entry says that their records are deleted or in the object store. */
+    long dropsSegmentsBelow(LogState state) {
+        return Math.max(state.logStartOffset(), state.manifest().committed().localStartOffset());
+    }
+
+    /** Objects below this offset go. It is the committed log start, since another leader may keep what this one only proposed to delete. */
+    long deletesObjectsBelow(LogState state) {
+        return state.logStartOffset();
+    }
+
+    /** The term and a random number are part of an object's name, so that no upload overwrites another. */
+    long inObjectName(long termOrNonce) {
+        return termOrNonce;
     }
 
     /** A snapshot file holds all of the state, because recovery does not replay the entries before it. */

@@ -53,11 +53,6 @@ public abstract class LogView {
         return state.manifest().committed();
     }
 
-    /** Whether the log has a change of the manifest that is not committed yet. */
-    public boolean isManifestChanging() {
-        return state.manifest().hasPending();
-    }
-
     /** Offset the next record will get. Below the log start offset while a follower catches up after a snapshot. */
     public long logEndOffset() {
         return state.endOffset();

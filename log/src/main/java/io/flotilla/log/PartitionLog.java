@@ -67,7 +67,7 @@ public final class PartitionLog extends LogView {
         readBy(new LogReads(this, store, loop, config.indexIntervalBytes()));
         repairs = new LogRepairs(this, store, loop, writer);
         compaction = new LogCompaction(this, store, writer, snapshots, removals);
-        retention = new LogRetention(this, writer, snapshots);
+        retention = new LogRetention(this, writer, snapshots, store.rules());
         if (store.flusher().failure() != null) {
             writer.abandon(store.flusher().failure());
         } else {
@@ -208,12 +208,11 @@ public final class PartitionLog extends LogView {
 
     /** The owner knows everything up to an index to be committed. An index beyond the log's end counts as its end. */
     public void committed(long index) {
-        long needed = state().neededOffset();
         state().committed(index);
         long start = state().takeLogStart();
         if (start > state().logStartOffset()) {
             retention.advanceLogStart(start);
-        } else if (state().neededOffset() > needed) {
+        } else if (state().manifest().isUsed()) {
             retention.releaseSegments();
         }
         snapshots.writeCommitted(state().committedIndex(), writer);
@@ -341,6 +340,11 @@ public final class PartitionLog extends LogView {
     /** What lets go of old segments, and of producers that are silent. */
     public LogRetention retention() {
         return retention;
+    }
+
+    /** What there is to upload to the object store, and to delete there. */
+    public LogTiering tiering() {
+        return new LogTiering(this, store.files().directory(), store.rules());
     }
 
     // ---- For the rest of the package

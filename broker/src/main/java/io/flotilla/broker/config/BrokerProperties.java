@@ -331,6 +331,7 @@ public final class BrokerProperties {
                             ListenerProperties.UNAUTHENTICATED_FRAME_BYTES,
                             SOCKET_SEND_BUFFER,
                             SOCKET_RECEIVE_BUFFER)),
+            new Section("Tiered storage: uploads", UploadProperties.ALL),
             new Section("Quotas", QuotaProperties.ALL),
             new Section("Metrics", MetricsProperties.ALL),
             new Section(

@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -261,30 +260,43 @@ public final class TopicProperties {
                     .byDefault("")
                     .doc("Accepted, without effect: leaders throttle what they send."));
 
-    // Tiered storage: whoever copies all settings of a topic from Kafka brings these
+    // Tiered storage
 
-    private static final String TIERED_DOC = "Accepted, without effect: there is no tiered storage.";
+    public static final TopicProperty<Boolean> REMOTE_STORAGE = effective(bool("remote.storage.enable")
+            .byDefault("false")
+            .doc(
+                    "Leaders upload the topic's records to the object store, and replicas keep only what local retention asks"
+                            + " for. Needs `remote.log.storage.system.enable`, and a topic that is not compacted."));
 
-    /** Kafka refuses true as well while its brokers have no tiered storage. */
-    public static final TopicProperty<Boolean> REMOTE_STORAGE =
-            accepted(only("false", "remote.storage.enable", ValueType.BOOLEAN, Boolean::valueOf)
-                    .doc(TIERED_DOC));
+    public static final TopicProperty<Boolean> REMOTE_COPY_DISABLE = effective(
+            bool("remote.log.copy.disable")
+                    .byDefault("false")
+                    .doc(
+                            "Stops uploads and local retention. What is in the object store stays readable until retention deletes it."));
 
-    public static final TopicProperty<Boolean> REMOTE_COPY_DISABLE =
-            accepted(bool("remote.log.copy.disable").byDefault("false").doc(TIERED_DOC));
+    public static final TopicProperty<Boolean> REMOTE_DELETE_ON_DISABLE = effective(bool("remote.log.delete.on.disable")
+            .byDefault("false")
+            .doc(
+                    "Allows switching `remote.storage.enable` off, which deletes the topic's objects and the records that only"
+                            + " they hold."));
 
-    public static final TopicProperty<Boolean> REMOTE_DELETE_ON_DISABLE =
-            accepted(bool("remote.log.delete.on.disable").byDefault("false").doc(TIERED_DOC));
+    public static final TopicProperty<Long> LOCAL_RETENTION_MS = effective(
+            longInteger("local.retention.ms")
+                    .range(Tiering.AS_RETENTION, LONG_MAX)
+                    .byDefault("-2")
+                    .doc(
+                            "With tiered storage: replicas drop uploaded segments whose newest record is older than this, in"
+                                    + " milliseconds; -1: never; -2: as retention.ms."),
+            as(UploadProperties.LOCAL_RETENTION_MS));
 
-    public static final TopicProperty<Long> LOCAL_RETENTION_MS = accepted(longInteger("local.retention.ms")
-            .range(-2, LONG_MAX)
-            .byDefault("-2")
-            .doc(TIERED_DOC));
-
-    public static final TopicProperty<Long> LOCAL_RETENTION_BYTES = accepted(longInteger("local.retention.bytes")
-            .range(-2, LONG_MAX)
-            .byDefault("-2")
-            .doc(TIERED_DOC));
+    public static final TopicProperty<Long> LOCAL_RETENTION_BYTES = effective(
+            longInteger("local.retention.bytes")
+                    .range(Tiering.AS_RETENTION, LONG_MAX)
+                    .byDefault("-2")
+                    .doc(
+                            "With tiered storage: replicas drop the oldest uploaded segments while they hold more than this, in"
+                                    + " bytes; -1: no limit; -2: as retention.bytes."),
+            as(UploadProperties.LOCAL_RETENTION_BYTES));
 
     /** Internal in Kafka: it can be set, but DescribeConfigs does not list it. */
     private static final TopicProperty<Integer> INTERNAL_SEGMENT_BYTES = accepted(
@@ -362,17 +374,6 @@ public final class TopicProperties {
             }
             return text;
         });
-    }
-
-    /** A property of Kafka's that can have one value here, which is also its default. */
-    private static <T> Property.Draft<T> only(String value, String name, ValueType type, Function<String, T> parser) {
-        return Property.parsed(name, type, value, text -> {
-                    if (!text.equalsIgnoreCase(value)) {
-                        throw new IllegalArgumentException("'" + text + "' is not allowed; must be " + value);
-                    }
-                    return parser.apply(value);
-                })
-                .byDefault(value);
     }
 
     private static SortedMap<String, TopicProperty<?>> byName() {

@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.log.model.LogId;
@@ -25,6 +26,7 @@ import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsResponse;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.AssignmentReachedResponse;
+import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -47,6 +49,7 @@ import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
 import io.flotilla.wire.record.Record;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -182,6 +185,11 @@ public final class ClusterController implements StateMachine {
     public Outcome<DeleteTopicsResponse> deleteTopics(
             DeleteTopicsRequest request, Permissions permissions, MutationQuota quota) {
         return new TopicDeletion(state, config, permissions).delete(request, quota);
+    }
+
+    /** The object store no longer has anything of a deleted topic. */
+    public Outcome<Void> finishRemoteDeletion(UUID topicId) {
+        return new Outcome<>(List.of(RecordType.encode(new ClusterRemoteDeletionRecord(topicId, true))), null);
     }
 
     /** The commands of the balancer, for one request. */

@@ -104,7 +104,10 @@ final class ConfigChanges {
             SortedMap<String, String> before = current(resource);
             SortedMap<String, String> after = wanted.get();
             switch (resource.type()) {
-                case ConfigResource.TOPIC -> ConfigRules.checkTopic(after, layers);
+                case ConfigResource.TOPIC -> {
+                    ConfigRules.checkTopic(after, layers);
+                    new TieringRules(layers, state.features).check(resource.name(), before, after);
+                }
                 case ConfigResource.GROUP -> ConfigRules.checkGroup(after, layers);
                 default -> ConfigRules.checkBroker(after);
             }

@@ -140,6 +140,7 @@ final class TopicCreation {
             configs.put(entry.name(), entry.value());
         }
         ConfigRules.checkTopic(configs, layers);
+        new TieringRules(layers, state.features).check(topic.name(), Map.of(), configs);
         return configs;
     }
 

@@ -2,6 +2,8 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.RemoteStorageProperties;
+import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Identifiers;
@@ -13,6 +15,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
@@ -27,6 +30,7 @@ import java.util.UUID;
 final class TopicDeletion {
     private final MetadataState state;
     private final boolean enabled;
+    private final boolean hasObjectStore;
     private final Permissions permissions;
     private final boolean mayDeleteAll;
     private final List<MachineRecord> records = new ArrayList<>();
@@ -36,6 +40,7 @@ final class TopicDeletion {
         this.permissions = permissions;
         this.mayDeleteAll = permissions.hasOnCluster(Operation.DELETE);
         this.state = state;
+        this.hasObjectStore = config.get(RemoteStorageProperties.ENABLE);
         this.enabled = config.get(BrokerProperties.DELETE_TOPICS);
     }
 
@@ -64,12 +69,21 @@ final class TopicDeletion {
             }
             Refusal.unlessWithin(quota, topic.partitions());
             records.add(RecordType.encode(new ClusterTopicRemovalRecord(topic.id())));
+            if (mayHaveObjects(topic)) {
+                records.add(RecordType.encode(new ClusterRemoteDeletionRecord(topic.id(), false)));
+            }
             return result.name(topic.name()).topicId(topic.id()).build();
         } catch (Refusal refusal) {
             return result.errorCode(refusal.code())
                     .errorMessage(refusal.getMessage())
                     .build();
         }
+    }
+
+    /** A topic that is not tiered now may have been a moment ago. */
+    private boolean mayHaveObjects(TopicInfo topic) {
+        String tiered = topic.configs().getOrDefault(TopicProperties.REMOTE_STORAGE.name(), "false");
+        return state.features.formatVersion() >= 3 && (hasObjectStore || Boolean.parseBoolean(tiered.trim()));
     }
 
     private TopicInfo find(String name, UUID id) {

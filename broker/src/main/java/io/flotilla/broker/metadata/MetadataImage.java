@@ -33,6 +33,7 @@ public final class MetadataImage {
     private final HashPMap<UUID, TopicInfo> topicsById;
     private final HashPMap<UUID, Long> deletedTopics;
     private final long lastDeletion;
+    private final Collection<UUID> remoteDeletions;
     private final ScramUsers scramUsers;
     private final QuotaTable quotas;
     private final TreePMap<String, String> clusterConfigs;
@@ -55,6 +56,7 @@ public final class MetadataImage {
         this.topicsByName = state.topicsByName;
         this.topicsById = state.topicsById;
         this.deletedTopics = state.deletedTopics;
+        this.remoteDeletions = state.remoteDeletions;
         this.quotas = state.quotas;
         this.lastDeletion = state.deletions.isEmpty() ? -1 : state.deletions.lastKey();
         this.scramUsers = state.scramUsers;
@@ -191,6 +193,11 @@ public final class MetadataImage {
     /** Whether the topic with this id existed and was deleted; false for one that is not known, or was deleted long ago. */
     public boolean isDeleted(UUID id) {
         return deletedTopics.containsKey(id);
+    }
+
+    /** The deleted topics that may still have objects in the object store, ordered by id. */
+    public Collection<UUID> remoteDeletions() {
+        return remoteDeletions;
     }
 
     /** Offset of the record that deleted a topic last; -1 if none was deleted. */

@@ -6,6 +6,7 @@ import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterDeletedTopicRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
+import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterSnapshot;
 import io.flotilla.wire.message.ClusterVotersRecord;
 import io.flotilla.wire.message.Message;
@@ -86,6 +87,7 @@ final class MetadataSnapshot {
             addConfigs(ConfigResource.TOPIC, topic.name(), topic.configs());
         }
         state.scramUsers.toRecords().forEach(this::add);
+        state.remoteDeletions.forEach(topicId -> add(new ClusterRemoteDeletionRecord(topicId, false)));
         state.deletions.forEach((offset, topicId) -> add(new ClusterDeletedTopicRecord(topicId), offset));
     }
 

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;
@@ -32,6 +33,7 @@ import java.util.UUID;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * What replaying the metadata log yields: the one meaning of each record, for the metadata leader's state machine and for the
@@ -73,6 +75,9 @@ public final class MetadataState {
     public HashPMap<UUID, Long> deletedTopics = HashTreePMap.empty();
     /** Topic names by their {@link TopicNames#metricForm}, of which two topics must not share one. */
     public HashPMap<String, String> namesByMetricForm = HashTreePMap.empty();
+
+    /** Deleted topics that may still have objects in the object store. Since format version 3. */
+    TreePSet<UUID> remoteDeletions = TreePSet.empty();
 
     public QuotaTable quotas = QuotaTable.EMPTY;
 
@@ -138,6 +143,9 @@ public final class MetadataState {
             disks = disks.plus(broker.brokerId(), StateRecords.disks(broker));
         } else if (message instanceof ClusterDeletedTopicRecord deleted) {
             rememberDeletion(deleted.topicId(), record.offset());
+        } else if (message instanceof ClusterRemoteDeletionRecord deletion) {
+            UUID topicId = deletion.topicId();
+            remoteDeletions = deletion.done() ? remoteDeletions.minus(topicId) : remoteDeletions.plus(topicId);
         } else if (message instanceof ClusterScramCredentialRecord credential) {
             scramUsers = scramUsers.with(credential);
         } else if (message instanceof ClusterScramRemovalRecord removal) {

@@ -16,6 +16,7 @@ import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;
@@ -100,6 +101,11 @@ public enum RecordType {
             ClusterBrokerStateRecord::read),
     PIN(51, ClusterPinRecord.class, ClusterPinRecord.HIGHEST_VERSION, ClusterPinRecord::read),
     REBALANCE(52, ClusterRebalanceRecord.class, ClusterRebalanceRecord.HIGHEST_VERSION, ClusterRebalanceRecord::read),
+    REMOTE_DELETION(
+            60,
+            ClusterRemoteDeletionRecord.class,
+            ClusterRemoteDeletionRecord.HIGHEST_VERSION,
+            ClusterRemoteDeletionRecord::read),
     QUOTA(40, ClusterQuotaRecord.class, ClusterQuotaRecord.HIGHEST_VERSION, ClusterQuotaRecord::read);
 
     private static final RecordType[] TYPES = values();

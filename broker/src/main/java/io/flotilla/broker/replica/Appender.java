@@ -4,6 +4,8 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.ManifestCodec;
 import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.message.EntryKind;
@@ -208,6 +210,18 @@ final class Appender {
         ByteBuf entry =
                 RaftEntryBatch.buildLogStart(ReplicaStorage.HEAP, log.logEndOffset(), replica.term(), now, offset);
         propose(EntryKind.CONTROL, new Promise(1, NO_TIME, false), entry, deadlineNanos, done);
+    }
+
+    /** Appends an entry that changes the manifest, and reports when it is committed or the term has ended. */
+    void changeManifest(ManifestChange change, Consumer<ProduceResult> done) {
+        ByteBuf entry = RaftEntryBatch.build(
+                ReplicaStorage.HEAP,
+                log.logEndOffset(),
+                replica.term(),
+                shard.clock().millis(),
+                RaftEntryBatch.Type.MANIFEST,
+                ManifestCodec.encode(change));
+        propose(EntryKind.CONTROL, new Promise(1, NO_TIME, false), entry, Replica.NO_DEADLINE, done);
     }
 
     private void propose(

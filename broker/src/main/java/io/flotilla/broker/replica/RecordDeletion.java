@@ -1,9 +1,12 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.config.Tiering;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -21,7 +24,7 @@ final class RecordDeletion {
     private final PartitionLog log;
     private final Appender appender;
     private final Clock clock;
-    /** A log start that retention asked for is not committed yet. */
+    /** A start that retention asked for is not committed yet. */
     private boolean retaining;
 
     RecordDeletion(Replica replica, PartitionLog log, Appender appender, Clock clock) {
@@ -52,29 +55,71 @@ final class RecordDeletion {
     /** Closes the active segment once retention wants its first records gone. Every replica does this for its own segments. */
     void rollExpired(long nowMs) {
         TopicConfig config = replica.config();
-        long ageMs = config.retentionBytes() == 0 ? 0 : config.retentionMs();
-        if (config.delete() && ageMs != Retention.UNLIMITED) {
+        if (config.delete()) {
+            rollExpired(config.retentionMs(), config.retentionBytes(), nowMs);
+        }
+        Tiering tiering = config.tiering();
+        if (tiering.uploads()) {
+            rollExpired(tiering.localRetentionMs(), tiering.localRetentionBytes(), nowMs);
+        }
+    }
+
+    private void rollExpired(long retentionMs, long retentionBytes, long nowMs) {
+        long ageMs = retentionBytes == 0 ? 0 : retentionMs;
+        if (ageMs != Retention.UNLIMITED) {
             log.retention().rollIfOlderThan(ageMs, nowMs);
         }
     }
 
-    /** Lets go of segments that {@code retention.ms} and {@code retention.bytes} no longer ask for, if this replica leads. */
+    /** Moves the log start and the local start as far as the topic's retention allows, if this replica leads. */
     void enforceRetention() {
-        if (!replica.isLeading() || retaining || !replica.config().delete()) {
+        if (!replica.isLeading() || retaining) {
             return;
         }
-        long start = Retention.logStart(
-                log.segments(),
-                replica.config().retentionMs(),
-                replica.config().retentionBytes(),
-                clock.millis(),
-                replica.highWatermark());
+        long start = retainedStart();
         if (start > replica.logStartOffset()) {
             retaining = true;
             appender.startLogAt(start, Replica.NO_DEADLINE, result -> {
                 retaining = false;
                 LOG.info("{}: retention moves the log's start to offset {}: {}", replica.name(), start, result.error());
             });
+        }
+        if (replica.config().tiering().uploads()) {
+            enforceLocalRetention(start);
+        }
+    }
+
+    private long retainedStart() {
+        TopicConfig config = replica.config();
+        // Without its objects, the log starts where every replica still has it.
+        long start = config.tiering().discards() ? log.manifest().localStartOffset() : 0;
+        if (!config.delete()) {
+            return start;
+        }
+        return Math.max(
+                start,
+                Retention.logStart(
+                        log.tiering().pieces(),
+                        config.retentionMs(),
+                        config.retentionBytes(),
+                        clock.millis(),
+                        replica.highWatermark()));
+    }
+
+    /** Releases only segments whose upload is committed, however long the object store is away. */
+    private void enforceLocalRetention(long logStart) {
+        Tiering tiering = replica.config().tiering();
+        Manifest manifest = log.manifest();
+        long start = Retention.logStart(
+                log.segments(),
+                tiering.localRetentionMs(),
+                tiering.localRetentionBytes(),
+                clock.millis(),
+                manifest.endOffset());
+        ManifestChange change = new ManifestChange.LocalStart(start);
+        if (start > Math.max(logStart, log.localStartOffset()) && manifest.accepts(change)) {
+            retaining = true;
+            appender.changeManifest(change, result -> retaining = false);
         }
     }
 }

@@ -18,6 +18,7 @@ import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.producer.Transactions;
+import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
@@ -213,6 +214,19 @@ public final class Replica extends ReplicaView {
      */
     public void deleteRecords(long offset, long deadlineNanos, Consumer<ProduceResult> done) {
         deletion.deleteBelow(offset, deadlineNanos, done);
+    }
+
+    /** Commits a change of the manifest. Fails with {@link NotLeaderException} if the term ends first; it may commit all the same. */
+    public CompletableFuture<Void> changeManifest(ManifestChange change) {
+        CompletableFuture<Void> committed = new CompletableFuture<>();
+        appender.changeManifest(change, result -> loop().execute(() -> {
+            if (result.error() == ErrorCode.NONE) {
+                committed.complete(null);
+            } else {
+                committed.completeExceptionally(new NotLeaderException(name + ": " + result.error()));
+            }
+        }));
+        return committed;
     }
 
     // ---- read
@@ -452,6 +466,9 @@ public final class Replica extends ReplicaView {
         highWatermark = log.offsetAfter(log.committedIndex());
         lastStableOffset = rules.lastStableOffset(log.lastStableOffset(), highWatermark);
         logStartOffset = log.logStartOffset();
+        if (!hasManifest && log.manifest().isUsed()) {
+            hasManifest = true;
+        }
         Transactions undecided = log.producers().transactions();
         if (undecided.openCount() != openTransactions || undecided.oldestStartMs() != oldestTransactionMs) {
             openTransactions = undecided.openCount();

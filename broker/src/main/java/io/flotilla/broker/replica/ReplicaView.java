@@ -35,6 +35,7 @@ public abstract class ReplicaView implements LedPartition {
     volatile int openTransactions;
     volatile long oldestTransactionMs = Long.MAX_VALUE;
     volatile long logStartOffset;
+    volatile boolean hasManifest;
     volatile long sizeBytes;
     /** Why the replica has stopped, or null. */
     volatile String failure;
@@ -138,6 +139,11 @@ public abstract class ReplicaView implements LedPartition {
     @Override
     public final long logStartOffset() {
         return logStartOffset;
+    }
+
+    /** Whether the partition uploads records to the object store, or ever did. */
+    public final boolean isTiered() {
+        return hasManifest || config.tiering().uploads();
     }
 
     /** The size of its segments, as of a few seconds ago. */

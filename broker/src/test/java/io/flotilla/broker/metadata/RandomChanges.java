@@ -18,6 +18,7 @@ import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;
@@ -49,6 +50,9 @@ final class RandomChanges {
         }
         if (random.nextInt(12) == 0) {
             return balanceChange(state);
+        }
+        if (random.nextInt(30) == 0) {
+            return new ClusterRemoteDeletionRecord(new UUID(0, random.nextInt(3)), random.nextBoolean());
         }
         return switch (random.nextInt(17)) {
             case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9), random.nextBoolean());

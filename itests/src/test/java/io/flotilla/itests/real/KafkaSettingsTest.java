@@ -110,8 +110,7 @@ class KafkaSettingsTest {
                 "true",
                 "false");
         assertThat(LogConfig.configKeys().values())
-                // Kafka refuses remote storage in a later check, if its brokers have none.
-                .filteredOn(key -> key.type != ConfigDef.Type.LIST && !key.name.equals("remote.storage.enable"))
+                .filteredOn(key -> key.type != ConfigDef.Type.LIST)
                 .allSatisfy(key -> assertThat(candidates)
                         .filteredOn(value -> kafkaAccepts(key, value))
                         .allSatisfy(value -> assertThat(TopicProperties.find(key.name)

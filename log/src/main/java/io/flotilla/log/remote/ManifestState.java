@@ -32,12 +32,7 @@ public final class ManifestState {
 
     /** Whether the partition has ever been tiered, or is about to be. */
     public boolean isUsed() {
-        return committed.isUsed() || hasPending();
-    }
-
-    /** Whether the log has a change that is not committed yet. */
-    public boolean hasPending() {
-        return !pending.isEmpty();
+        return committed.isUsed() || !pending.isEmpty();
     }
 
     /** Notes a change that was appended to the log. */

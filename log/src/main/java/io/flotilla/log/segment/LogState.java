@@ -390,11 +390,6 @@ public final class LogState {
         logStartOffset = Math.max(logStartOffset, offset);
     }
 
-    /** The offset below which this replica needs no segment: the records are deleted, or the object store serves them. */
-    public long neededOffset() {
-        return Math.max(logStartOffset, manifest.committed().localStartOffset());
-    }
-
     /**
      * Takes out the segments that hold nothing at or above an offset.
      *

@@ -1,0 +1,90 @@
+package io.flotilla.broker.controller;
+
+import static io.flotilla.broker.config.TopicProperties.CLEANUP_POLICY;
+import static io.flotilla.broker.config.TopicProperties.LOCAL_RETENTION_BYTES;
+import static io.flotilla.broker.config.TopicProperties.LOCAL_RETENTION_MS;
+import static io.flotilla.broker.config.TopicProperties.REMOTE_COPY_DISABLE;
+import static io.flotilla.broker.config.TopicProperties.REMOTE_DELETE_ON_DISABLE;
+import static io.flotilla.broker.config.TopicProperties.REMOTE_STORAGE;
+import static io.flotilla.broker.config.TopicProperties.RETENTION_BYTES;
+import static io.flotilla.broker.config.TopicProperties.RETENTION_MS;
+
+import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.RemoteStorageProperties;
+import io.flotilla.broker.config.Tiering;
+import io.flotilla.broker.config.TopicProperty;
+import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Which settings for tiered storage a topic may have. The rules are Kafka's. */
+@NullMarked
+final class TieringRules {
+    private final ConfigLayers layers;
+    private final FeatureLevels features;
+
+    TieringRules(ConfigLayers layers, FeatureLevels features) {
+        this.layers = layers;
+        this.features = features;
+    }
+
+    /**
+     * Checks a change of a topic's settings, each of which {@link ConfigRules} has accepted.
+     *
+     * @param before empty for a new topic
+     * @throws Refusal if they contradict each other or the cluster
+     */
+    void check(String topic, Map<String, String> before, Map<String, String> after) {
+        boolean wasOn = REMOTE_STORAGE.value(before, layers);
+        if (!REMOTE_STORAGE.value(after, layers)) {
+            require(
+                    !wasOn || REMOTE_DELETE_ON_DISABLE.value(after, layers),
+                    "Switching remote.storage.enable off deletes the records that are only in the object store. To do that, also"
+                            + " set remote.log.delete.on.disable=true. To keep them and stop uploading, set"
+                            + " remote.log.copy.disable=true instead");
+            return;
+        }
+        if (!wasOn) {
+            checkAvailable(topic);
+        }
+        require(
+                !CLEANUP_POLICY.value(after, layers).contains("compact"),
+                "A compacted topic cannot use tiered storage: remote.storage.enable=true needs cleanup.policy=delete");
+        checkLocalRetention(after, LOCAL_RETENTION_MS, RETENTION_MS);
+        checkLocalRetention(after, LOCAL_RETENTION_BYTES, RETENTION_BYTES);
+    }
+
+    private void checkAvailable(String topic) {
+        require(
+                layers.value(RemoteStorageProperties.ENABLE),
+                "Tiered storage is off in this cluster. Set remote.log.storage.system.enable=true and remote.storage.url on"
+                        + " every broker first");
+        require(
+                features.formatVersion() >= 3,
+                "Tiered storage needs format version 3, and the cluster is at " + features.formatVersion());
+        require(!TopicNames.isInternal(topic), "The internal topic " + topic + " cannot use tiered storage");
+    }
+
+    private void checkLocalRetention(Map<String, String> topic, TopicProperty<Long> local, TopicProperty<Long> total) {
+        long localLimit = local.value(topic, layers);
+        long totalLimit = total.value(topic, layers);
+        if (localLimit == Tiering.AS_RETENTION || localLimit == totalLimit) {
+            return;
+        }
+        require(
+                totalLimit < 0 || (localLimit >= 0 && localLimit <= totalLimit),
+                "%s=%d keeps more than %s=%d".formatted(local.name(), localLimit, total.name(), totalLimit));
+        require(
+                !REMOTE_COPY_DISABLE.value(topic, layers),
+                "With remote.log.copy.disable=true new records stay local, so %s must be -2 or equal to %s"
+                        .formatted(local.name(), total.name()));
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new Refusal(ErrorCode.INVALID_CONFIG, otherwise);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.RemoteObject;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes the objects that a partition no longer needs. The log start moves first, then the objects go, and only then does the manifest
+ * forget them, so the next leader finishes what this one leaves.
+ */
+final class Expiry implements Job {
+    private final Leadership leader;
+    private final Replica replica;
+    private final PartitionLog log;
+    private final StoreCalls store;
+
+    Expiry(Leadership leader, StoreCalls store) {
+        this.leader = leader;
+        this.replica = leader.replica();
+        this.log = replica.log();
+        this.store = store;
+    }
+
+    @Override
+    public String action() {
+        return "delete expired objects";
+    }
+
+    @Override
+    public boolean isDue() {
+        return !log.tiering().expiredObjects().isEmpty() || mayDiscard();
+    }
+
+    /** Whether tiering was switched off, and retention has moved the log start to what every replica has on its disk. */
+    private boolean mayDiscard() {
+        Manifest manifest = log.manifest();
+        return replica.config().tiering().discards()
+                && !manifest.isEmpty()
+                && log.logStartOffset() >= manifest.localStartOffset();
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        List<RemoteObject> expired = firstPage(log.tiering().expiredObjects());
+        if (expired.isEmpty()) {
+            return discard();
+        }
+        ManifestChange deleted =
+                new ManifestChange.Deleted(expired.get(expired.size() - 1).endOffset());
+        return delete(expired).thenCompose(count -> leader.commit(deleted));
+    }
+
+    /**
+     * The remaining objects repeat local records. The manifest forgets them first, or it would name missing objects if tiering came back
+     * on. What is not deleted here is an orphan for the {@link Sweep}.
+     */
+    private CompletableFuture<?> discard() {
+        List<RemoteObject> rest = firstPage(log.manifest().objects());
+        return leader.commit(new ManifestChange.Cleared(log.logStartOffset()))
+                .thenCompose(nothing -> delete(log.manifest().isEmpty() ? rest : List.of()));
+    }
+
+    private static List<RemoteObject> firstPage(List<RemoteObject> objects) {
+        return objects.subList(0, Math.min(objects.size(), ObjectStore.MAX_KEYS));
+    }
+
+    /** A restored partition only borrows the objects of its origin. */
+    private CompletableFuture<Integer> delete(List<RemoteObject> objects) {
+        return store.delete(
+                replica.loop(),
+                objects.stream()
+                        .filter(object -> object.origin().equals(leader.origin()))
+                        .map(RemoteObject::key)
+                        .toList());
+    }
+}

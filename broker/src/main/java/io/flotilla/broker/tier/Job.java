@@ -1,0 +1,15 @@
+package io.flotilla.broker.tier;
+
+import java.util.concurrent.CompletableFuture;
+
+/** One kind of work that a partition's leader does in the object store. Its methods run on the replica's loop. */
+interface Job {
+    /** What it does, to complete "Failed to ...". */
+    String action();
+
+    /** Whether there is work now. */
+    boolean isDue();
+
+    /** Does a bounded piece of the work, and completes on the replica's loop. */
+    CompletableFuture<?> run();
+}

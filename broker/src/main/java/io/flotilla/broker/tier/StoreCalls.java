@@ -1,0 +1,71 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Runs blocking work with the object store off the event loops, and remembers whether the store answers. Thread-safe. */
+public final class StoreCalls {
+    private final ObjectStore store;
+    private final Executor threads;
+    private final TierMetrics metrics;
+    private volatile @Nullable String problem;
+
+    /** Blocking work with the store. */
+    public interface Call<T> {
+        T run(ObjectStore store) throws IOException;
+    }
+
+    public StoreCalls(ObjectStore store, Executor threads, TierMetrics metrics) {
+        this.store = store;
+        this.threads = threads;
+        this.metrics = metrics;
+        metrics.reachable.follow(() -> problem == null ? 1 : 0);
+    }
+
+    /** Why the last call to the store failed, or null if it succeeded. */
+    public @Nullable String problem() {
+        return problem;
+    }
+
+    /** Runs a call; the result completes on the loop. */
+    public <T> CompletableFuture<T> run(EventLoop loop, Call<T> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        threads.execute(() -> {
+            try {
+                T value = call.run(store);
+                problem = null;
+                loop.execute(() -> result.complete(value));
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                if (e instanceof ObjectStoreException) {
+                    problem = String.valueOf(e.getMessage());
+                    metrics.errors.increment();
+                }
+                loop.execute(() -> result.completeExceptionally(e));
+            }
+        });
+        return result;
+    }
+
+    /** Lists one page of objects. */
+    public CompletableFuture<ObjectStore.Page> list(EventLoop loop, String prefix, String after) {
+        return run(loop, objects -> objects.list(prefix, after));
+    }
+
+    /** Deletes up to {@link ObjectStore#MAX_KEYS} objects, and returns their number. */
+    public CompletableFuture<Integer> delete(EventLoop loop, List<String> keys) {
+        if (keys.isEmpty()) {
+            return CompletableFuture.completedFuture(0);
+        }
+        return run(loop, objects -> {
+            objects.delete(keys);
+            metrics.deletedObjects.add(keys.size());
+            return keys.size();
+        });
+    }
+}

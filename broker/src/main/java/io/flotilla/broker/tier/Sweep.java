@@ -1,0 +1,82 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.ObjectStore;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes orphans: objects of the partition that no manifest will ever name, because their upload timed out or their leader lost its
+ * term. It goes through the listing one page at a time.
+ *
+ * <p>A leader that has committed in its term knows every entry of earlier terms that can ever commit. It knows those of its own term
+ * too, since no upload runs during a page. Objects of later terms belong to a successor.
+ */
+final class Sweep implements Job {
+    /** An unsafe recovery continues in a term made of the time of day, which elections alone never reach. */
+    private static final int MIN_RECOVERED_TERM = 100_000_000;
+
+    private final Leadership leader;
+    private final TierServices services;
+    private final String prefix;
+    private long dueMs;
+
+    /** The last key of the pass in progress, or empty. */
+    private String after = "";
+
+    Sweep(Leadership leader, TierServices services) {
+        this.leader = leader;
+        this.services = services;
+        this.prefix = leader.origin().prefix();
+        // Spread out, because a broker often gains many leaderships at once.
+        this.dueMs = services.elapsedMs()
+                + services.environment()
+                        .random()
+                        .newGenerator()
+                        .nextLong(services.settings().sweepIntervalMs());
+    }
+
+    @Override
+    public String action() {
+        return "sweep orphaned objects";
+    }
+
+    /** After an unsafe recovery, an object that the manifest does not name may be the only copy of lost records. */
+    @Override
+    public boolean isDue() {
+        return leader.term() < MIN_RECOVERED_TERM && services.elapsedMs() >= dueMs;
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        StoreCalls store = services.store();
+        return store.list(leader.replica().loop(), prefix, after)
+                .thenCompose(page ->
+                        store.delete(leader.replica().loop(), orphans(page)).thenRun(() -> passed(page)));
+    }
+
+    private List<String> orphans(ObjectStore.Page page) {
+        leader.requireCurrent();
+        Manifest manifest = leader.replica().log().manifest();
+        return page.objects().stream()
+                .map(ObjectStore.Listed::key)
+                .filter(key -> ObjectName.parse(key.substring(prefix.length()))
+                        .filter(name -> name.term() <= leader.term() && !names(manifest, name))
+                        .isPresent())
+                .toList();
+    }
+
+    private static boolean names(Manifest manifest, ObjectName name) {
+        return manifest.find(name.baseOffset())
+                .filter(object -> object.name().equals(name))
+                .isPresent();
+    }
+
+    private void passed(ObjectStore.Page page) {
+        after = page.hasMore() ? page.lastKey() : "";
+        if (!page.hasMore()) {
+            dueMs = services.elapsedMs() + services.settings().sweepIntervalMs();
+        }
+    }
+}

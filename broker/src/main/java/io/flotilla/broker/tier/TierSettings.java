@@ -1,0 +1,26 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.UploadProperties;
+
+/** A broker's settings for uploads and sweeps; see {@link UploadProperties}. */
+public record TierSettings(int objectBytes, long uploadIntervalMs, long sweepIntervalMs) {
+    private static final long MAX_POLL_MS = 1_000;
+
+    public static TierSettings of(BrokerConfig config) {
+        return new TierSettings(
+                config.get(UploadProperties.OBJECT_BYTES),
+                config.get(UploadProperties.INTERVAL_MS),
+                config.get(UploadProperties.SWEEP_INTERVAL_MS));
+    }
+
+    /** How often a broker looks for work, in milliseconds. */
+    long pollMs() {
+        return Math.min(uploadIntervalMs / 2, MAX_POLL_MS);
+    }
+
+    /** The longest pause after failures, and the time between two probes of the store, in milliseconds. */
+    long maxBackoffMs() {
+        return 30 * pollMs();
+    }
+}

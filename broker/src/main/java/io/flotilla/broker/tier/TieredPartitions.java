@@ -1,0 +1,85 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.TieredPartition.Gauges;
+import io.flotilla.log.remote.Origin;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Finds the tiered partitions that this broker leads and polls them, so that produces and commits need not know about tiered storage.
+ * It also probes the store, which keeps the metrics true on a broker with nothing to upload. Runs on the metadata loop.
+ */
+public final class TieredPartitions {
+    private final EventLoop loop;
+    private final String clusterId;
+    private final Supplier<Collection<Replica>> replicas;
+    private final TierServices services;
+    private final PeriodicTask polls;
+    private final PeriodicTask probes;
+
+    /** An entry stays until its term ends, because two of them for one term could sweep each other's uploads. */
+    private final Map<PartitionId, TieredPartition> partitions = new LinkedHashMap<>();
+
+    private volatile Gauges total = Gauges.NONE;
+
+    public TieredPartitions(
+            EventLoop loop, String clusterId, Supplier<Collection<Replica>> replicas, TierServices services) {
+        this.loop = loop;
+        this.clusterId = clusterId;
+        this.replicas = replicas;
+        this.services = services;
+        this.polls = PeriodicTask.every(loop, services.settings().pollMs(), this::poll);
+        this.probes = PeriodicTask.everyAsync(loop, services.settings().maxBackoffMs(), this::probe);
+        services.metrics().lagBytes.follow(() -> total.lagBytes());
+        services.metrics().lagSeconds.follow(() -> total.lagMs() / 1_000);
+        services.metrics().storedBytes.follow(() -> total.storedBytes());
+    }
+
+    public void start() {
+        polls.start();
+        probes.start();
+    }
+
+    /** Jobs that are running end with their replicas. */
+    public void stop() {
+        polls.stop();
+        probes.stop();
+    }
+
+    private void poll() {
+        partitions.values().removeIf(partition -> hasEnded(partition.leader()));
+        Gauges sum = Gauges.NONE;
+        for (Replica replica : replicas.get()) {
+            if (replica.isLeading() && replica.isTiered()) {
+                TieredPartition partition = partitions.computeIfAbsent(replica.id(), id -> create(replica));
+                replica.loop().execute(partition::poll);
+                sum = sum.plus(partition.gauges());
+            }
+        }
+        total = sum;
+    }
+
+    private static boolean hasEnded(Leadership leader) {
+        return leader.replica().term() != leader.term() || !leader.replica().isServing();
+    }
+
+    private TieredPartition create(Replica replica) {
+        Origin origin =
+                new Origin(clusterId, replica.id().topicId(), replica.id().partition());
+        return new TieredPartition(new Leadership(replica, replica.term(), origin), services);
+    }
+
+    /** Lists a prefix that has no objects. {@link StoreCalls} notes the outcome. */
+    private CompletableFuture<?> probe() {
+        return services.store()
+                .list(loop, Origin.clusterPrefix(clusterId) + "probe/", "")
+                .handle((page, failure) -> failure == null);
+    }
+}

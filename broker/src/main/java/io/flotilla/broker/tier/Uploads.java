@@ -1,0 +1,120 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.LogTiering;
+import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.format.ObjectWriter;
+import io.flotilla.log.remote.format.PreparedObject;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+
+/** Uploads the records that follow the manifest, one object at a time: first the object, then the entry that names it. */
+final class Uploads implements Job {
+    private static final long NOT_WAITING = Long.MAX_VALUE;
+
+    private final Leadership leader;
+    private final Replica replica;
+    private final LogTiering log;
+    private final TierServices services;
+    private final RandomGenerator nonces;
+
+    /** When this leader first saw the oldest record that it has not uploaded. */
+    private long waitingSinceMs = NOT_WAITING;
+
+    Uploads(Leadership leader, TierServices services) {
+        this.leader = leader;
+        this.replica = leader.replica();
+        this.log = replica.log().tiering();
+        this.services = services;
+        this.nonces = services.environment().random().newGenerator();
+    }
+
+    @Override
+    public String action() {
+        return "upload records";
+    }
+
+    private boolean hasWork() {
+        return replica.config().tiering().uploads() && log.canUpload();
+    }
+
+    /** About how many bytes wait for their upload. */
+    long lagBytes() {
+        return hasWork() ? log.uploadableBytes() : 0;
+    }
+
+    /** For how many milliseconds records have waited. The first call that finds any starts the count. */
+    long lagMs() {
+        long now = services.elapsedMs();
+        waitingSinceMs = hasWork() ? Math.min(waitingSinceMs, now) : NOT_WAITING;
+        return waitingSinceMs == NOT_WAITING ? 0 : now - waitingSinceMs;
+    }
+
+    @Override
+    public boolean isDue() {
+        TierSettings settings = services.settings();
+        return hasWork()
+                && (lagMs() >= settings.uploadIntervalMs()
+                        || log.completesSegment()
+                        || log.uploadableBytes() >= settings.objectBytes());
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        long plannedMs = services.elapsedMs();
+        long stableOffset = replica.lastStableOffset();
+        LogTiering.Upload upload = log.nextUpload(
+                leader.origin(),
+                leader.term(),
+                nonces.nextLong(),
+                services.settings().objectBytes(),
+                services.environment().clock().millis());
+        return services.store()
+                .run(replica.loop(), store -> put(store, upload))
+                .thenCompose(this::commit)
+                .thenRun(() -> {
+                    if (log.uploadOffset() >= stableOffset) {
+                        waitingSinceMs = plannedMs;
+                    }
+                    replica.enforceRetention();
+                });
+    }
+
+    /** Blocks. */
+    private PreparedObject put(ObjectStore store, LogTiering.Upload upload) throws IOException {
+        // It may have waited for a thread for long.
+        leader.requireCurrent();
+        try {
+            PreparedObject prepared = ObjectWriter.prepare(
+                            services.environment().files(), upload.ranges(), upload.plan())
+                    .orElseThrow(() -> new IOException(
+                            "no batch at offset " + upload.plan().fromOffset()));
+            store.put(prepared.object().key(), prepared);
+            services.metrics().uploadedBytes.add(prepared.length());
+            services.metrics().uploadedObjects.increment();
+            return prepared;
+        } catch (DamagedLogException e) {
+            replica.loop().execute(() -> reportCorruption(upload, e));
+            throw e;
+        }
+    }
+
+    /** Files that retention or another leader's snapshot took away meanwhile are not corrupt. */
+    private void reportCorruption(LogTiering.Upload upload, DamagedLogException corruption) {
+        if (leader.isCurrent() && upload.plan().fromOffset() >= replica.log().localStartOffset()) {
+            replica.damaged(corruption.damage());
+        }
+    }
+
+    private CompletableFuture<Void> commit(PreparedObject prepared) {
+        ManifestChange change =
+                new ManifestChange.Uploaded(prepared.object(), prepared.epochs(), replica.logStartOffset());
+        if (leader.isCurrent() && !replica.log().manifest().accepts(change)) {
+            throw new IllegalStateException(prepared.object().key() + " does not continue the manifest");
+        }
+        return leader.commit(change);
+    }
+}

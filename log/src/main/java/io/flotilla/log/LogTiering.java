@@ -1,0 +1,166 @@
+package io.flotilla.log;
+
+import io.flotilla.log.index.TermStart;
+import io.flotilla.log.model.SegmentInfo;
+import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.ObjectWriter;
+import io.flotilla.log.segment.FileRange;
+import io.flotilla.log.segment.Segment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** What tiered storage asks of a log: which records to upload next, and which objects retention may take. Use it on the log's loop. */
+@NullMarked
+public final class LogTiering {
+    private final PartitionLog log;
+    private final Path directory;
+    private final LogRules rules;
+
+    /** The next object: where its records are on disk, and what else it holds. Any thread may use it. */
+    public record Upload(List<FileRange> ranges, ObjectWriter.Plan plan) {}
+
+    LogTiering(PartitionLog log, Path directory, LogRules rules) {
+        this.log = log;
+        this.directory = directory;
+        this.rules = rules;
+    }
+
+    /** The first offset that is neither uploaded nor deleted. */
+    public long uploadOffset() {
+        return Math.max(log.manifest().endOffset(), log.logStartOffset());
+    }
+
+    /** Records below this offset may be uploaded: they are committed, in this replica's files, and their transactions are decided. */
+    private long uploadLimit() {
+        return Math.min(log.lastStableOffset(), log.offsetAfter(Math.max(log.durableIndex(), log.firstIndex() - 1)));
+    }
+
+    /** Whether this replica has records that continue the manifest and may be uploaded. */
+    public boolean canUpload() {
+        return uploadOffset() >= log.localStartOffset() && uploadOffset() < uploadLimit();
+    }
+
+    /** About how many bytes may be uploaded now. */
+    public long uploadableBytes() {
+        return canUpload() ? bytesFrom(uploadOffset()) - bytesFrom(uploadLimit()) : 0;
+    }
+
+    /** Whether uploading now would complete a closed segment, so that local retention can take it. Requires {@link #canUpload}. */
+    public boolean completesSegment() {
+        int number = segmentOf(uploadOffset());
+        return number + 1 < log.state().segments().size() && log.state().endOffsetOf(number) <= uploadLimit();
+    }
+
+    /**
+     * Plans the next object. Requires {@link #canUpload}.
+     *
+     * @param term the leader's term
+     * @param nonce a random number
+     */
+    public Upload nextUpload(Origin origin, int term, long nonce, int maxBytes, long nowMs) {
+        long from = uploadOffset();
+        long limit = uploadLimit();
+        List<Segment> segments = log.state().segments();
+        List<FileRange> ranges = new ArrayList<>();
+        long end = from;
+        long bytes = 0;
+        for (int i = segmentOf(from); end < limit && bytes < maxBytes; i++) {
+            Segment segment = segments.get(i);
+            long start = segment.index() == null
+                    ? FileRange.UNKNOWN
+                    : segment.index().positionBefore(end);
+            boolean closed = i + 1 < segments.size() && log.reads().fileEnd(i) == segment.size();
+            ranges.add(new FileRange(
+                    directory, segment.baseOffset(), end == segment.baseOffset() ? 0 : start, segment.size(), closed));
+            bytes += segment.size() - positionOf(i, end);
+            end = Math.min(limit, log.state().endOffsetOf(i));
+        }
+        ObjectWriter.Plan plan = new ObjectWriter.Plan(
+                origin,
+                (int) rules.inObjectName(term),
+                rules.inObjectName(nonce),
+                nowMs,
+                from,
+                end,
+                maxBytes,
+                epochs(from, end),
+                log.abortedTransactions(from, end));
+        return new Upload(ranges, plan);
+    }
+
+    /** The terms that have records in a range of offsets. */
+    private List<EpochStart> epochs(long from, long to) {
+        List<TermStart> starts = log.termStarts();
+        List<EpochStart> epochs = new ArrayList<>();
+        for (int i = 0; i < starts.size(); i++) {
+            TermStart start = starts.get(i);
+            long end = i + 1 < starts.size() ? starts.get(i + 1).offset() : Long.MAX_VALUE;
+            if (Math.max(start.offset(), from) < Math.min(end, to)) {
+                epochs.add(new EpochStart(start.term(), start.offset()));
+            }
+        }
+        return epochs;
+    }
+
+    /** The objects that hold only deleted records, oldest first. */
+    public List<RemoteObject> expiredObjects() {
+        return log.manifest().below(rules.deletesObjectsBelow(log.state()));
+    }
+
+    /**
+     * The whole log in the pieces that retention deletes, oldest first: the objects, then what is only in segments. Each record counts
+     * once, although the newest objects repeat local records.
+     */
+    public List<SegmentInfo> pieces() {
+        List<RemoteObject> objects = log.manifest().from(log.logStartOffset());
+        if (objects.isEmpty()) {
+            return log.segments();
+        }
+        List<SegmentInfo> pieces = new ArrayList<>();
+        for (RemoteObject object : objects) {
+            pieces.add(new SegmentInfo(
+                    object.baseOffset(), object.endOffset(), object.size() - object.indexBytes(), object.newestMs()));
+        }
+        long uploaded = log.manifest().endOffset();
+        List<SegmentInfo> segments = log.segments();
+        for (int i = 0; i < segments.size(); i++) {
+            SegmentInfo segment = segments.get(i);
+            if (segment.nextOffset() > uploaded) {
+                long from = Math.max(segment.baseOffset(), uploaded);
+                pieces.add(new SegmentInfo(
+                        from, segment.nextOffset(), segment.sizeInBytes() - positionOf(i, from), segment.newestMs()));
+            }
+        }
+        return pieces;
+    }
+
+    private int segmentOf(long offset) {
+        return log.state().segments().holding(log.indexOf(offset));
+    }
+
+    private long bytesFrom(long offset) {
+        List<Segment> segments = log.state().segments();
+        int first = segmentOf(offset);
+        long bytes = -positionOf(first, offset);
+        for (int i = first; i < segments.size(); i++) {
+            bytes += segments.get(i).size();
+        }
+        return bytes;
+    }
+
+    /** About where an offset is in a segment. Only recent segments have their index in memory. */
+    private long positionOf(int number, long offset) {
+        Segment segment = log.state().segments().get(number);
+        long offsets = log.state().endOffsetOf(number) - segment.baseOffset();
+        if (offset - segment.baseOffset() >= offsets) {
+            return segment.size();
+        }
+        return segment.index() != null
+                ? segment.index().positionBefore(offset)
+                : (long) ((double) segment.size() * (offset - segment.baseOffset()) / offsets);
+    }
+}
