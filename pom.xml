@@ -21,6 +21,7 @@
     <module>log</module>
     <module>broker</module>
     <module>client</module>
+    <module>console</module>
     <module>cli</module>
     <module>sim</module>
     <module>bench</module>
@@ -84,6 +85,7 @@
       <dependency><groupId>io.flotilla</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

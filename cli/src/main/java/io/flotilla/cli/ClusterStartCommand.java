@@ -62,7 +62,7 @@ final class ClusterStartCommand implements Callable<Integer> {
             names = "--base-port",
             paramLabel = "P",
             description = "Port of the first broker, the others count up from it (default: 9092)."
-                    + " Metrics are at the port 552 above: 9644.")
+                    + " Metrics are at the port 552 above (9644), the console 652 above (9744).")
     private @Nullable Integer basePort;
 
     @Option(
@@ -92,7 +92,7 @@ final class ClusterStartCommand implements Callable<Integer> {
         Usage usage = new Usage(spec);
         usage.requirePositive("--brokers", brokers, LocalCluster.MAX_BROKERS);
         usage.requirePositive(
-                "--base-port", basePort, MAX_PORT - LocalCluster.MAX_BROKERS - LocalCluster.METRICS_OFFSET);
+                "--base-port", basePort, MAX_PORT - LocalCluster.MAX_BROKERS - LocalCluster.CONSOLE_OFFSET);
         Map<String, String> settings = settings();
         LocalCluster found = LocalMembers.open(parent.dir());
         boolean isNew = clean || found.brokers().isEmpty();
@@ -101,6 +101,7 @@ final class ClusterStartCommand implements Callable<Integer> {
         if (cluster.running().size() == cluster.brokers().size()
                 && cluster.brokers().stream().allMatch(LocalBroker::ready)) {
             out().println("Already running: bootstrap.servers=" + cluster.bootstrap());
+            printConsole(cluster);
             return 0;
         }
         out().println("Starting " + ClusterCommand.count(cluster) + " in " + cluster.dir());
@@ -239,6 +240,7 @@ final class ClusterStartCommand implements Callable<Integer> {
                 cluster.isSecure() || first.address().port() == DEFAULT_PORT ? "" : " --bootstrap " + first.address();
         out.println();
         out.println("Flotilla is ready: bootstrap.servers=" + cluster.bootstrap());
+        printConsole(cluster);
         if (cluster.isSecure()) {
             out.println("Clients need SASL_SSL and ACLs. They must trust " + cluster.caFile());
             out.println("The super user's client properties are in " + cluster.adminFile());
@@ -258,6 +260,17 @@ final class ClusterStartCommand implements Callable<Integer> {
             out.println("  echo 'from alice' | bin/flotilla produce hello --command-config alice.properties");
         }
         out.println("  bin/flotilla cluster stop" + parent.dirOption());
+    }
+
+    /** Every broker has the same console, so the others still show the cluster when the first is down. */
+    private void printConsole(LocalCluster cluster) {
+        List<String> urls = cluster.brokers().stream()
+                .flatMap(broker -> broker.consoleUrl().stream())
+                .toList();
+        if (!urls.isEmpty()) {
+            String others = String.join(", ", urls.subList(1, urls.size()));
+            out().println("Console: " + urls.get(0) + (others.isEmpty() ? "" : " (also " + others + ")"));
+        }
     }
 
     private PrintWriter out() {

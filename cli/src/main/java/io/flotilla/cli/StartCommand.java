@@ -5,12 +5,15 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.console.Console;
+import io.flotilla.console.ConsoleSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -62,6 +65,7 @@ final class StartCommand implements Callable<Integer> {
         BrokerConfig config = containerData == null
                 ? BrokerConfig.load(file, overrides)
                 : BrokerConfig.loadInContainer(file, System.getenv(), overrides, containerData);
+        Optional<ConsoleSettings> console = ConsoleSettings.of(config);
         startLog(config);
         Broker broker;
         try {
@@ -69,12 +73,24 @@ final class StartCommand implements Callable<Integer> {
         } catch (StartException e) {
             throw new CommandException(e.getMessage());
         }
+        console.ifPresent(settings -> startConsole(settings, broker));
         AtomicBoolean ended = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(broker, ended), "shutdown"));
         broker.closed().join();
         broker.shutdown();
         ended.set(true);
         return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** The console keeps no state worth saving, so it ends with the process. */
+    private static void startConsole(ConsoleSettings settings, Broker broker) {
+        try {
+            Console.start(settings);
+        } catch (IOException e) {
+            broker.shutdown();
+            throw new CommandException("cannot serve the console at " + settings.bind() + ": " + e.getMessage()
+                    + "; each broker on a machine needs its own console.listener");
+        }
     }
 
     private static void startLog(BrokerConfig config) {

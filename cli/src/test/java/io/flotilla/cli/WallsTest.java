@@ -35,11 +35,11 @@ import org.junit.jupiter.api.Test;
 class WallsTest {
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES =
-            List.of("wire", "raft", "log", "broker", "client", "cli", "sim", "itests", "bench");
+            List.of("wire", "raft", "log", "broker", "client", "console", "cli", "sim", "itests", "bench");
 
     /** The real adapters of the ports, which are there to ask the operating system. */
     private static final DescribedPredicate<JavaClass> ADAPTERS = resideInAnyPackage(
-                    "io.flotilla.cli..", "io.flotilla.client..", "io.flotilla.log.fs..")
+                    "io.flotilla.cli..", "io.flotilla.client..", "io.flotilla.console..", "io.flotilla.log.fs..")
             .or(named("io.flotilla.broker.env.System"))
             .or(named("io.flotilla.broker.net.Netty"));
 
@@ -60,7 +60,8 @@ class WallsTest {
     @ArchTest
     static final ArchRule nettyBeyondBuffersIsForTheNetworkAlone = noClasses()
             .that()
-            .resideOutsideOfPackages("io.flotilla.broker.net..", "io.flotilla.broker.http..")
+            .resideOutsideOfPackages(
+                    "io.flotilla.broker.net..", "io.flotilla.broker.http..", "io.flotilla.console.http..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -151,6 +152,16 @@ class WallsTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.flotilla.raft..", "io.flotilla.log..", "io.flotilla.broker..", "io.flotilla.cli..");
+
+    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties and the certificate. */
+    @ArchTest
+    static final ArchRule theConsoleIsAClient = noClasses()
+            .that()
+            .resideInAPackage("io.flotilla.console..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.flotilla.broker..")
+                    .and(not(resideInAnyPackage(
+                            "io.flotilla.broker.config", "io.flotilla.broker.env", "io.flotilla.broker.net.tls"))));
 
     // Time, threads and chance come through the ports, so that a simulation decides them.
 

@@ -32,15 +32,14 @@ import java.util.concurrent.TimeUnit;
  * After a {@link ClientException} that is a network error the connection is of no more use.
  */
 final class BrokerConnection implements AutoCloseable {
-    private static final String CLIENT_ID = "flotilla-cli";
     private static final int CONNECT_TIMEOUT_MS = 3_000;
-    private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
     private final HostPort address;
     private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
     private final Map<ApiKey, Short> versions = new EnumMap<>(ApiKey.class);
+    private final ClientProfile profile;
     private final ClientSecurity security;
     private final long openedNanos = System.nanoTime();
     private int correlationId;
@@ -51,8 +50,9 @@ final class BrokerConnection implements AutoCloseable {
     /** Whether the broker has answered anything but ApiVersions, which needs no login. */
     private boolean served;
 
-    private BrokerConnection(HostPort address, Socket socket, ClientSecurity security) throws IOException {
-        this.security = security;
+    private BrokerConnection(HostPort address, Socket socket, ClientProfile profile) throws IOException {
+        this.profile = profile;
+        this.security = profile.security();
         this.address = address;
         this.socket = socket;
         this.in = new DataInputStream(socket.getInputStream());
@@ -60,7 +60,8 @@ final class BrokerConnection implements AutoCloseable {
     }
 
     /** Connects, learns which APIs the broker offers, and authenticates. */
-    static BrokerConnection open(HostPort address, ClientSecurity security, int timeoutMs) {
+    static BrokerConnection open(HostPort address, ClientProfile profile, int timeoutMs) {
+        ClientSecurity security = profile.security();
         Socket socket = new Socket();
         try {
             socket.connect(
@@ -68,7 +69,7 @@ final class BrokerConnection implements AutoCloseable {
             socket.setTcpNoDelay(true);
             Socket secured =
                     security.tls() == null ? socket : TlsSockets.handshake(socket, address, security.tls(), timeoutMs);
-            BrokerConnection connection = new BrokerConnection(address, secured, security);
+            BrokerConnection connection = new BrokerConnection(address, secured, profile);
             connection.negotiate(timeoutMs);
             if (security.login() != null) {
                 long lifetimeMs = new SaslLogin(connection, address, security.login(), timeoutMs).run();
@@ -91,16 +92,16 @@ final class BrokerConnection implements AutoCloseable {
 
     private void negotiate(int timeoutMs) {
         ApiVersionsRequest request = ApiVersionsRequest.builder()
-                .clientSoftwareName(CLIENT_ID)
+                .clientSoftwareName(profile.clientId())
                 .clientSoftwareVersion("1")
                 .build();
         short version = ApiKey.API_VERSIONS.highestVersion();
-        ByteBuf body = exchange(request, version, timeoutMs, MAX_RESPONSE_BYTES);
+        ByteBuf body = exchange(request, version, timeoutMs, Integer.MAX_VALUE);
         // Every version begins with the error code, and a broker that knows only older ones answers in version 0
         // (KIP-511).
         if (body.getShort(body.readerIndex()) == ErrorCode.UNSUPPORTED_VERSION.code()) {
             version = 0;
-            body = exchange(request, version, timeoutMs, MAX_RESPONSE_BYTES);
+            body = exchange(request, version, timeoutMs, Integer.MAX_VALUE);
         }
         ApiVersionsResponse response = (ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, version);
         ClientException.check(response.errorCode(), "asking " + address + " for its versions", null);
@@ -124,7 +125,7 @@ final class BrokerConnection implements AutoCloseable {
 
     /** Sends a request and waits for its answer, at most {@code timeoutMs}. */
     <R extends ApiMessage> R call(ApiMessage request, Class<R> responseType, int timeoutMs) {
-        return callClipped(request, responseType, timeoutMs, MAX_RESPONSE_BYTES);
+        return callClipped(request, responseType, timeoutMs, Integer.MAX_VALUE);
     }
 
     /** Like {@link #call}, but reads a response of more than {@code maxBytes} as a {@link ClippedFrame}, and then closes. */
@@ -158,7 +159,17 @@ final class BrokerConnection implements AutoCloseable {
         try {
             socket.setSoTimeout(timeoutMs);
             int length = in.readInt();
-            if (length < 0 || length > MAX_RESPONSE_BYTES) {
+            boolean tooLarge = length <= maxBytes && length > profile.maxResponseBytes();
+            if (served && tooLarge) {
+                close();
+                throw ClientException.fatal("the response of %s has %s, and %s reads at most %s"
+                        .formatted(
+                                address,
+                                Amounts.bytes(length),
+                                profile.clientId(),
+                                Amounts.bytes(profile.maxResponseBytes())));
+            }
+            if (length < 0 || tooLarge) {
                 throw new IOException("a response of " + length + " bytes");
             }
             ByteBuf frame = length > maxBytes ? readClipped(length) : readFully(length);
@@ -193,7 +204,7 @@ final class BrokerConnection implements AutoCloseable {
         int id = correlationId++;
         ByteBuf frame;
         try {
-            frame = Frames.encodeRequest(UnpooledByteBufAllocator.DEFAULT, request, version, id, CLIENT_ID);
+            frame = Frames.encodeRequest(UnpooledByteBufAllocator.DEFAULT, request, version, id, profile.clientId());
         } catch (UnwritableMessageException e) {
             throw ClientException.fatal(address + " is too old: " + e.getMessage());
         }
@@ -238,7 +249,7 @@ final class BrokerConnection implements AutoCloseable {
         if (security.login() != null || !versions.containsKey(ApiKey.SASL_HANDSHAKE)) {
             return List.of();
         }
-        try (BrokerConnection probe = open(address, security, CONNECT_TIMEOUT_MS)) {
+        try (BrokerConnection probe = open(address, profile, CONNECT_TIMEOUT_MS)) {
             return probe.call(new SaslHandshakeRequest("PLAIN"), SaslHandshakeResponse.class, CONNECT_TIMEOUT_MS)
                     .mechanisms();
         } catch (ClientException e) {

@@ -7,10 +7,16 @@ public final class ClientException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode error;
+    private final boolean tlsFailure;
 
     private ClientException(ErrorCode error, String message) {
+        this(error, message, false);
+    }
+
+    private ClientException(ErrorCode error, String message, boolean tlsFailure) {
         super(message, null, false, false);
         this.error = error;
+        this.tlsFailure = tlsFailure;
     }
 
     /** The broker answered with an error. */
@@ -35,12 +41,22 @@ public final class ClientException extends RuntimeException {
         return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message);
     }
 
+    /** An {@link #authentication} failure that a certificate caused, not a password. */
+    static ClientException tls(String message) {
+        return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message, true);
+    }
+
+    /** Whether one side refused the other's certificate. */
+    public boolean isTlsFailure() {
+        return tlsFailure;
+    }
+
     private static boolean isDenial(ErrorCode error) {
         return error.name().endsWith("_AUTHORIZATION_FAILED");
     }
 
     /** Whether the user lacks a right. */
-    boolean isDenial() {
+    public boolean isDenial() {
         return isDenial(error);
     }
 

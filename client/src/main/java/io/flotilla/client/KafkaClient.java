@@ -28,16 +28,16 @@ public final class KafkaClient implements AutoCloseable {
     private static final byte TRANSACTION_KEY = 1;
 
     private final List<HostPort> bootstrap;
-    private final ClientSecurity security;
-    private final long timeoutMs;
+    private final ClientProfile profile;
     private final Predicate<ClientException> patience;
     private final Map<Integer, HostPort> addresses = new TreeMap<>();
     private final Map<Integer, BrokerConnection> connections = new TreeMap<>();
+    private long timeoutMs;
     private BrokerConnection any;
 
     private KafkaClient(
-            List<HostPort> bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
-        this.security = security;
+            List<HostPort> bootstrap, ClientProfile profile, long timeoutMs, Predicate<ClientException> patience) {
+        this.profile = profile;
         this.bootstrap = bootstrap;
         this.timeoutMs = timeoutMs;
         this.patience = patience;
@@ -68,7 +68,7 @@ public final class KafkaClient implements AutoCloseable {
         for (String address : bootstrap.split(",", -1)) {
             addresses.add(HostPort.parse(withoutListenerName(address.trim(), security)));
         }
-        KafkaClient client = new KafkaClient(addresses, security, timeoutMs, patience);
+        KafkaClient client = new KafkaClient(addresses, ClientProfile.ofCommands(security), timeoutMs, patience);
         while (true) {
             try {
                 client.anyConnection();
@@ -88,6 +88,18 @@ public final class KafkaClient implements AutoCloseable {
         }
     }
 
+    /** Connects to one broker, in one attempt. Throws {@link ClientException} if that fails. */
+    public static KafkaClient connect(HostPort broker, ClientProfile profile, long timeoutMs) {
+        KafkaClient client = new KafkaClient(List.of(broker), profile, timeoutMs, failure -> false);
+        client.anyConnection();
+        return client;
+    }
+
+    /** Changes how long each later operation may take, with all its retries. */
+    public void setTimeoutMs(long timeoutMs) {
+        this.timeoutMs = timeoutMs;
+    }
+
     private static String withoutListenerName(String address, ClientSecurity security) {
         String[] parts = address.split("://", 2);
         if (parts.length == 2 && parts[0].matches("(?i)https?")) {
@@ -104,7 +116,7 @@ public final class KafkaClient implements AutoCloseable {
 
     /** Opens a connection that the caller owns. */
     BrokerConnection open(HostPort address, int openTimeoutMs) {
-        return BrokerConnection.open(address, security, openTimeoutMs);
+        return BrokerConnection.open(address, profile, openTimeoutMs);
     }
 
     /** How long an operation may take, in milliseconds. */

@@ -54,6 +54,6 @@ final class TlsSockets {
         } else {
             return Optional.empty();
         }
-        return Optional.of(ClientException.authentication(why));
+        return Optional.of(ClientException.tls(why));
     }
 }

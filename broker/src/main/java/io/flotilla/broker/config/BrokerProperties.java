@@ -334,6 +334,7 @@ public final class BrokerProperties {
             new Section("Tiered storage: uploads", UploadProperties.ALL),
             new Section("Quotas", QuotaProperties.ALL),
             new Section("Metrics", MetricsProperties.ALL),
+            new Section("Web console", ConsoleProperties.ALL),
             new Section(
                     "Consumer groups and producers",
                     List.of(

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The files of brokers to add to a local cluster. Each is a copy of the newest broker, with an id that was never used. */
@@ -39,15 +41,17 @@ public final class ClusterGrowth {
                     + NOT_COPYABLE + ", so it cannot be copied; see docs/operations.md for adding a broker yourself");
         }
         int lastId = firstId + count - 1;
-        int highestPort =
-                Math.max(template.address().port(), template.metricsAddress().port()) + lastId - template.id();
+        List<HostPort> addresses = new ArrayList<>(List.of(template.config().listener(), template.metricsAddress()));
+        template.consoleAddress().ifPresent(addresses::add);
+        int highestPort = addresses.stream().mapToInt(HostPort::port).max().orElseThrow() + lastId - template.id();
         if (lastId > LocalCluster.MAX_ID || highestPort > MAX_PORT) {
             throw new LocalClusterException(
                     "this cluster has run out of broker ids or ports; create another with --dir");
         }
         for (int id = firstId; id <= lastId; id++) {
-            LocalBroker.requireFree(id, shifted(template.config().listener(), id));
-            LocalBroker.requireFree(id, shifted(template.metricsAddress(), id));
+            for (HostPort address : addresses) {
+                LocalBroker.requireFree(id, shifted(address, id));
+            }
         }
     }
 
@@ -63,6 +67,10 @@ public final class ClusterGrowth {
                     template.config().listeners().interBroker().name() + "://"
                             + shifted(template.config().listener(), id));
             own.put("metrics.listener", shifted(template.metricsAddress(), id).toString());
+            Optional<HostPort> console = template.consoleAddress();
+            if (console.isPresent()) {
+                own.put(LocalCluster.CONSOLE, shifted(console.get(), id).toString());
+            }
             own.put(LocalCluster.VOTERS, cluster.voters());
             own.put("log.dirs", dir.resolve("data").toString());
             if (cluster.isSecure()) {

@@ -1,6 +1,7 @@
 package io.flotilla.cli.local;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.console.ConsoleSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ public final class ClusterPlan {
         this.security = secure ? new LocalSecurity(this.dir) : null;
         this.settings = settings;
         LocalCluster.requireShared(settings, count);
-        BrokerConfig.of(properties(1));
+        ConsoleSettings.of(BrokerConfig.of(properties(1)));
     }
 
     /** Writes the cluster's directories and files. */
@@ -65,6 +66,8 @@ public final class ClusterPlan {
         properties.put("node.id", Integer.toString(id));
         properties.put("listeners", "PLAINTEXT://" + address(id));
         properties.put("metrics.listener", LocalCluster.HOST + ":" + (basePort + id - 1 + LocalCluster.METRICS_OFFSET));
+        properties.put(
+                LocalCluster.CONSOLE, LocalCluster.HOST + ":" + (basePort + id - 1 + LocalCluster.CONSOLE_OFFSET));
         properties.put("controller.quorum.voters", joined(voter -> voter + "@" + address(voter)));
         properties.put("log.dirs", brokerDir.resolve("data").toString());
         properties.put("default.replication.factor", replicas);

@@ -3,7 +3,9 @@ package io.flotilla.cli.local;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.ConsoleProperties;
 import io.flotilla.broker.config.SecurityProtocol;
+import io.flotilla.console.ConsoleSettings;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.wire.frame.HostPort;
@@ -110,6 +112,15 @@ public final class LocalBroker {
         return config().get(BrokerProperties.METRICS_LISTENER);
     }
 
+    /** Where browsers connect; nothing if the console is off. */
+    public Optional<String> consoleUrl() {
+        return ConsoleSettings.of(config()).map(ConsoleSettings::url);
+    }
+
+    Optional<HostPort> consoleAddress() {
+        return Optional.ofNullable(config().get(ConsoleProperties.LISTENER));
+    }
+
     BrokerConfig config() {
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
@@ -169,6 +180,7 @@ public final class LocalBroker {
     void requirePorts() {
         requireFree(id, config().listener());
         requireFree(id, metricsAddress());
+        consoleAddress().ifPresent(address -> requireFree(id, address));
     }
 
     /** @throws LocalClusterException when another program holds a port that a broker needs */

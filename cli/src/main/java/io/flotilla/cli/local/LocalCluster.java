@@ -23,6 +23,9 @@ public final class LocalCluster {
     /** Metrics ports lie this far above the Kafka ports: 9644 for 9092. */
     public static final int METRICS_OFFSET = 552;
 
+    /** A broker's console is this many ports above its clients: 9744 for 9092. */
+    public static final int CONSOLE_OFFSET = 652;
+
     /** More on one machine only cost memory: five already survive two failures. */
     public static final int MAX_BROKERS = 7;
 
@@ -30,6 +33,7 @@ public final class LocalCluster {
     static final int MAX_ID = 99;
 
     static final String HOST = "127.0.0.1";
+    static final String CONSOLE = "console.listener";
     static final String VOTERS = "controller.quorum.voters";
 
     private static final List<String> PER_BROKER = List.of(
@@ -38,6 +42,7 @@ public final class LocalCluster {
             "listeners",
             "advertised.listeners",
             "metrics.listener",
+            CONSOLE,
             "log.dir",
             "log.dirs",
             "logging.file");
@@ -78,6 +83,7 @@ public final class LocalCluster {
             int port = basePort + id - 1;
             LocalBroker.requireFree(id, new HostPort(HOST, port));
             LocalBroker.requireFree(id, new HostPort(HOST, port + METRICS_OFFSET));
+            LocalBroker.requireFree(id, new HostPort(HOST, port + CONSOLE_OFFSET));
         }
     }
 
@@ -90,6 +96,7 @@ public final class LocalCluster {
     public static void requireShared(Map<String, String> settings, int count) {
         List<String> problems = PER_BROKER.stream()
                 .filter(name -> count > 1 && settings.containsKey(name))
+                .filter(name -> !(name.equals(CONSOLE) && "".equals(settings.get(name))))
                 .map(name -> "--set " + name + ": each broker needs its own value; edit the server.properties files")
                 .toList();
         if (!problems.isEmpty()) {

@@ -12,13 +12,18 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /** Creates the TLS handlers of one listener for one version of its key and certificates. Thread-safe. */
 public final class TlsEngines {
@@ -36,6 +41,7 @@ public final class TlsEngines {
     private static final long CLOSE_NOTIFY_MS = 100;
 
     private final List<X509Certificate> chain;
+    private final List<X509Certificate> trusted;
     private final SslProvider provider;
     private final SslContext server;
     private final SslContext client;
@@ -44,6 +50,7 @@ public final class TlsEngines {
     TlsEngines(KeyMaterial material, ListenerSettings settings, boolean preferNative) throws IOException {
         List<String> suites = suites(settings);
         this.chain = material.chain;
+        this.trusted = material.trusted;
         this.provider = preferNative && boringSslSupports(suites) ? SslProvider.OPENSSL : SslProvider.JDK;
         ClientAuth clientAuth =
                 switch (settings.clientAuth()) {
@@ -80,6 +87,30 @@ public final class TlsEngines {
         SslHandler handler = client.newHandler(allocator, address.getHostString(), address.getPort());
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
         return handler;
+    }
+
+    /** Returns a context for a client in this process. It trusts what the listener trusts and the listener's own chain, and has no key. */
+    public SSLContext anonymousClient() {
+        try {
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            List<X509Certificate> anchors = new ArrayList<>(chain);
+            anchors.addAll(trusted);
+            if (trusted.isEmpty()) {
+                trust.init((KeyStore) null);
+                anchors.addAll(List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()));
+            }
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (X509Certificate anchor : anchors) {
+                store.setCertificateEntry(Integer.toString(store.size()), anchor);
+            }
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("this JDK has no TLS", e);
+        }
     }
 
     /** Returns the certificate that the handlers present. */

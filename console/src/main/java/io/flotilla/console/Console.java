@@ -1,0 +1,89 @@
+package io.flotilla.console;
+
+import io.flotilla.broker.config.ListenerConfig;
+import io.flotilla.broker.config.TlsProperties;
+import io.flotilla.broker.env.SystemClock;
+import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.client.ClientProfile;
+import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.KafkaClient;
+import io.flotilla.console.http.HttpServer;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Clients;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Site;
+import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.wire.frame.HostPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running web console. It shares only its process with the broker, and reaches the cluster as any client does. Thread-safe. */
+public final class Console implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Console.class);
+    private static final long CONNECT_TIMEOUT_MS = 5_000;
+
+    /** The workers share the broker's heap, so a larger response fails its page. */
+    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+
+    private final Clients clients;
+    private final HttpServer server;
+
+    private Console(Clients clients, HttpServer server) {
+        this.clients = clients;
+        this.server = server;
+    }
+
+    /** Every page of the console. */
+    private static Router routes() {
+        Router router = new Router();
+        router.get("/", visit -> Response.redirect("/topics"));
+        return router;
+    }
+
+    /**
+     * Starts serving.
+     *
+     * @throws IOException if the address cannot be bound or the certificate cannot be read
+     */
+    public static Console start(ConsoleSettings settings) throws IOException {
+        ListenerTls tls = settings.certificate() == null
+                ? null
+                : new ListenerTls(settings.certificate(), new JdkFileSystem(), new SystemClock(), true);
+        Clients clients = new Clients(login -> connect(settings.listener(), tls, login));
+        HostPort bind = settings.bind();
+        InetSocketAddress address = bind.host().isEmpty()
+                ? new InetSocketAddress(bind.port())
+                : new InetSocketAddress(bind.host(), bind.port());
+        HttpServer server = new HttpServer(address, tls, new Site(settings.policy(), routes(), clients, bind.port()));
+        LOG.info(
+                "The console is at {}, {}, and uses listener {}",
+                settings.url(),
+                settings.policy().mechanisms().isEmpty() ? "without a login" : "with a login",
+                settings.listener().name());
+        return new Console(clients, server);
+    }
+
+    private static KafkaClient connect(
+            ListenerConfig listener, @Nullable ListenerTls tls, ClientSecurity.@Nullable Login login) {
+        ClientSecurity.Tls trust = tls == null || !listener.protocol().usesTls()
+                ? null
+                : new ClientSecurity.Tls(
+                        tls.engines().anonymousClient(), listener.settings().get(TlsProperties.VERIFY_HOST_NAMES));
+        ClientProfile profile =
+                new ClientProfile("flotilla-console", MAX_RESPONSE_BYTES, new ClientSecurity(trust, login));
+        return KafkaClient.connect(listener.advertised(), profile, CONNECT_TIMEOUT_MS);
+    }
+
+    public int port() {
+        return server.port();
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        clients.close();
+    }
+}

@@ -1,0 +1,141 @@
+package io.flotilla.console;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.ConsoleProperties;
+import io.flotilla.broker.config.ListenerConfig;
+import io.flotilla.broker.config.ListenerSettings;
+import io.flotilla.broker.config.SaslProperties;
+import io.flotilla.broker.config.TlsProperties;
+import io.flotilla.console.web.Policy;
+import io.flotilla.wire.frame.HostPort;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a broker's properties set up its console.
+ *
+ * @param bind where browsers connect
+ * @param listener the broker's listener through which the console reaches the cluster
+ * @param certificate the listener whose certificate the console presents; null for plain HTTP
+ */
+public record ConsoleSettings(
+        HostPort bind, ListenerConfig listener, @Nullable ListenerSettings certificate, Policy policy) {
+    private static final List<String> PASSWORD_MECHANISMS = List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
+
+    /**
+     * Returns the settings, or nothing if the console is off.
+     *
+     * @throws ConfigException if the console could not reach the cluster, or would expose it
+     */
+    public static Optional<ConsoleSettings> of(BrokerConfig config) {
+        HostPort bind = config.get(ConsoleProperties.LISTENER);
+        if (bind == null) {
+            return Optional.empty();
+        }
+        if (bind.port() != 0
+                && bind.port() == config.get(BrokerProperties.METRICS_LISTENER).port()) {
+            throw refusal("it must not use the port of metrics.listener");
+        }
+        ListenerConfig listener = listener(config);
+        ListenerSettings certificate = Stream.concat(Stream.of(listener), config.listeners().all().stream())
+                .filter(other -> other.protocol().usesTls() && !needsClientCertificate(other))
+                .filter(other -> other.equals(listener) || listener.protocol().usesSasl())
+                .map(ListenerConfig::settings)
+                .findFirst()
+                .orElse(null);
+        Policy policy = new Policy(
+                hostNames(config, bind),
+                mechanisms(listener),
+                Duration.ofMillis(config.get(ConsoleProperties.SESSION_LIFETIME_MS)),
+                certificate != null,
+                config.get(ConsoleProperties.READ_ONLY));
+        if (!isLoopback(bind)) {
+            requireSafeForNetwork(config, policy);
+        }
+        return Optional.of(new ConsoleSettings(bind, listener, certificate, policy));
+    }
+
+    /** Returns the address to open in a browser. */
+    public String url() {
+        String host = bind.wildcard() ? listener.advertised().host() : bind.host();
+        return (policy.https() ? "https://" : "http://") + new HostPort(host, bind.port());
+    }
+
+    private static void requireSafeForNetwork(BrokerConfig config, Policy policy) {
+        if (policy.mechanisms().isEmpty() && !config.get(ConsoleProperties.ALLOW_UNAUTHENTICATED)) {
+            throw refusal(
+                    "without a login, anyone who reaches this address could read and delete every topic; use 127.0.0.1,"
+                            + " add a SASL_SSL listener, or set " + ConsoleProperties.ALLOW_UNAUTHENTICATED + "=true");
+        }
+        if (!policy.mechanisms().isEmpty() && !policy.https()) {
+            throw refusal("passwords would cross the network unencrypted; use 127.0.0.1, or add a SASL_SSL listener");
+        }
+    }
+
+    /** Prefers a listener with a login, then one with TLS, then the one that brokers are sure to reach. */
+    private static ListenerConfig listener(BrokerConfig config) {
+        String name = config.get(ConsoleProperties.CLIENT_LISTENER);
+        return Stream.concat(Stream.of(config.listeners().interBroker()), config.listeners().all().stream())
+                .filter(listener -> name == null || listener.name().equalsIgnoreCase(name))
+                .filter(listener -> listener.servesClients() && !needsClientCertificate(listener))
+                .filter(listener ->
+                        !listener.protocol().usesSasl() || !mechanisms(listener).isEmpty())
+                .min(Comparator.comparing((ListenerConfig listener) ->
+                                !listener.protocol().usesSasl())
+                        .thenComparing(listener -> !listener.protocol().usesTls()))
+                .orElseThrow(
+                        () -> refusal("the console needs a listener for clients that takes a password (SCRAM or PLAIN)"
+                                + " or no login, and no client certificate; there is none"
+                                + (name == null
+                                        ? ""
+                                        : " named " + name + " (" + ConsoleProperties.CLIENT_LISTENER + ")")));
+    }
+
+    private static boolean needsClientCertificate(ListenerConfig listener) {
+        return listener.settings().clientAuth() == TlsProperties.ClientAuth.REQUIRED;
+    }
+
+    private static List<String> mechanisms(ListenerConfig listener) {
+        List<String> offered =
+                listener.protocol().usesSasl() ? listener.settings().get(SaslProperties.MECHANISMS) : List.of();
+        return PASSWORD_MECHANISMS.stream().filter(offered::contains).toList();
+    }
+
+    private static Set<String> hostNames(BrokerConfig config, HostPort bind) {
+        List<String> names = new ArrayList<>(List.of("localhost", bind.host()));
+        config.listeners()
+                .advertised()
+                .forEach(endpoint -> names.add(endpoint.address().host()));
+        names.addAll(Objects.requireNonNullElse(config.get(ConsoleProperties.ALLOWED_HOSTS), List.of()));
+        return names.stream()
+                .filter(name -> !name.isEmpty())
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static boolean isLoopback(HostPort address) {
+        try {
+            return !address.wildcard()
+                    && Stream.of(InetAddress.getAllByName(address.host())).allMatch(InetAddress::isLoopbackAddress);
+        } catch (UnknownHostException e) {
+            throw refusal("there is no host named " + address.host());
+        }
+    }
+
+    private static ConfigException refusal(String why) {
+        return new ConfigException(List.of(ConsoleProperties.LISTENER + ": " + why));
+    }
+}

@@ -1,0 +1,154 @@
+package io.flotilla.console.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the requests of one connection, one at a time. Browsers do not pipeline; a client that does is closed. Lives on the I/O thread. */
+@SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a connection to close
+final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
+
+    /** How long a browser may take to read a response and send its next request, and a worker to answer it. */
+    private static final long TIMEOUT_SECONDS = 60;
+
+    private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
+            + " img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+    private final SocketChannel channel;
+    private final Connections connections;
+    private final Executor workers;
+    private final Function<Request, Response> handler;
+    private @Nullable Future<?> timeout;
+    private boolean answering;
+
+    Exchanges(SocketChannel channel, Connections connections, Executor workers, Function<Request, Response> handler) {
+        this.channel = channel;
+        this.connections = connections;
+        this.workers = workers;
+        this.handler = handler;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        restartTimeout();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        restartTimeout();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        LOG.debug("Closing the console connection with {}", channel.remoteAddress(), cause);
+        channel.close();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest message) {
+        if (answering) {
+            channel.close();
+            return;
+        }
+        answering = true;
+        connections.update(channel, 0);
+        restartTimeout();
+        if (!message.decoderResult().isSuccess() || !message.uri().startsWith("/")) {
+            send(Response.text(400, "The request is malformed or too large."), false);
+            return;
+        }
+        Request request = request(message);
+        boolean keepAlive = HttpUtil.isKeepAlive(message);
+        try {
+            workers.execute(() -> answer(request, keepAlive));
+        } catch (RejectedExecutionException e) {
+            send(Response.text(503, "The console is busy. Try again in a moment."), false);
+        }
+    }
+
+    private Request request(FullHttpRequest message) {
+        Map<String, String> headers = new HashMap<>();
+        message.headers()
+                .forEach(header -> headers.merge(
+                        header.getKey().toLowerCase(Locale.ROOT), header.getValue(), (a, b) -> a + "; " + b));
+        return new Request(
+                message.method().name(),
+                message.uri(),
+                headers,
+                message.content().toString(StandardCharsets.UTF_8),
+                channel.remoteAddress().getAddress().getHostAddress());
+    }
+
+    /** Runs on a worker. */
+    private void answer(Request request, boolean keepAlive) {
+        if (channel.isActive()) {
+            Response response = handle(request);
+            if (!channel.eventLoop().isShuttingDown()) {
+                channel.eventLoop().execute(() -> send(response, keepAlive));
+            }
+        }
+    }
+
+    private Response handle(Request request) {
+        try {
+            return handler.apply(request);
+        } catch (RuntimeException e) {
+            LOG.error("The console failed to answer a request", e);
+            return Response.text(500, "The console failed to build this page. The broker's log has the details.");
+        }
+    }
+
+    private void send(Response response, boolean keepAlive) {
+        FullHttpResponse message = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.valueOf(response.status()),
+                Unpooled.wrappedBuffer(response.body()));
+        message.headers()
+                .set("content-security-policy", CONTENT_SECURITY_POLICY)
+                .set("x-content-type-options", "nosniff")
+                .set("referrer-policy", "same-origin")
+                .set("cross-origin-resource-policy", "same-origin")
+                .set("cache-control", "no-store")
+                .setInt("content-length", response.body().length);
+        response.headers().forEach(message.headers()::set);
+        HttpUtil.setKeepAlive(message, keepAlive);
+        connections.update(channel, response.body().length);
+        restartTimeout();
+        channel.writeAndFlush(message).addListener(written -> {
+            answering = false;
+            connections.update(channel, 0);
+            if (!keepAlive) {
+                channel.close();
+            }
+        });
+    }
+
+    private void restartTimeout() {
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+        if (channel.isActive()) {
+            timeout = channel.eventLoop().schedule(() -> channel.close(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+}

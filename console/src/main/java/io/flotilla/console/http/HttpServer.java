@@ -1,0 +1,119 @@
+package io.flotilla.console.http;
+
+import io.flotilla.broker.net.tls.ListenerTls;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP/1.1 server. One thread does all I/O and never waits for a browser; a few workers, which end when idle, build the responses.
+ * Thread-safe.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a connection to close
+public final class HttpServer implements AutoCloseable {
+    public static final int MAX_CONNECTIONS = 128;
+    public static final int MAX_BODY_BYTES = 256 << 10;
+
+    private static final int MAX_LINE_BYTES = 16 << 10;
+    private static final int MAX_HEADER_BYTES = 32 << 10;
+    private static final int WORKERS = 4;
+    private static final int MAX_WAITING_REQUESTS = 32;
+    private static final long WORKER_IDLE_SECONDS = 30;
+    private static final long SHUTDOWN_SECONDS = 5;
+
+    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("flotilla-console-io", true), NioIoHandler.newFactory());
+    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
+            WORKERS,
+            WORKERS,
+            WORKER_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
+            new DefaultThreadFactory("flotilla-console", true));
+    private final Connections connections = new Connections();
+    private final Function<Request, Response> handler;
+    private final @Nullable ListenerTls tls;
+    private final Channel listener;
+
+    /**
+     * Starts serving.
+     *
+     * @param tls null for plain HTTP
+     * @param handler runs on the workers and may block
+     * @throws IOException when the address cannot be bound
+     */
+    public HttpServer(InetSocketAddress address, @Nullable ListenerTls tls, Function<Request, Response> handler)
+            throws IOException {
+        this.handler = handler;
+        this.tls = tls;
+        workers.allowCoreThreadTimeOut(true);
+        ChannelFuture bound = new ServerBootstrap()
+                .group(thread)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.ALLOCATOR, new UnpooledByteBufAllocator(false))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        accept(channel);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            thread.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+            String why = address.isUnresolved()
+                    ? "there is no host of that name"
+                    : bound.cause().getMessage();
+            throw new IOException(why, bound.cause());
+        }
+        this.listener = bound.channel();
+    }
+
+    public int port() {
+        return ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /** Closes the port and all connections. */
+    @Override
+    public void close() {
+        workers.shutdownNow();
+        thread.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+                .awaitUninterruptibly(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void accept(SocketChannel channel) {
+        connections.add(channel);
+        if (tls != null) {
+            // This thread serves only the console, so it may read two small files.
+            tls.reload();
+            channel.pipeline().addLast(tls.engines().accept(channel.alloc()));
+        }
+        channel.pipeline()
+                .addLast(
+                        new HttpServerCodec(new HttpDecoderConfig()
+                                .setMaxInitialLineLength(MAX_LINE_BYTES)
+                                .setMaxHeaderSize(MAX_HEADER_BYTES)),
+                        new HttpObjectAggregator(MAX_BODY_BYTES),
+                        new Exchanges(channel, connections, workers, handler));
+    }
+}

@@ -1,0 +1,97 @@
+package io.flotilla.console.web;
+
+import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.KafkaClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Lends clients to requests, and keeps a few between them so that a page need not log in to every broker. Thread-safe. */
+public final class Clients implements AutoCloseable {
+    private static final int MAX_IDLE = 16;
+
+    /** After this time a client is closed, which bounds how long a deleted user or an old password keeps working. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(1);
+
+    private final Connector connector;
+
+    /** The least recently used first. */
+    private final List<Lease> idle = new ArrayList<>();
+
+    private boolean closed;
+
+    /** Connects to the cluster as a user, or as nobody. Throws {@link ClientException}. */
+    @FunctionalInterface
+    public interface Connector {
+        KafkaClient connect(ClientSecurity.@Nullable Login login);
+    }
+
+    /** A client that only its session may use. */
+    final class Lease {
+        private final Session owner;
+        private final KafkaClient client;
+        private boolean expired;
+
+        private Lease(Session owner, KafkaClient client) {
+            this.owner = owner;
+            this.client = client;
+        }
+
+        KafkaClient client() {
+            return client;
+        }
+
+        void release() {
+            giveBack(this);
+        }
+    }
+
+    public Clients(Connector connector) {
+        this.connector = connector;
+    }
+
+    Lease lease(Session session, ClientSecurity.@Nullable Login login) {
+        return takeIdle(session).orElseGet(() -> {
+            Lease lease = new Lease(session, connector.connect(login));
+            CompletableFuture.delayedExecutor(MAX_AGE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> expire(lease));
+            return lease;
+        });
+    }
+
+    private synchronized Optional<Lease> takeIdle(Session session) {
+        Optional<Lease> found =
+                idle.stream().filter(lease -> lease.owner.equals(session)).findFirst();
+        found.ifPresent(idle::remove);
+        return found;
+    }
+
+    private synchronized void giveBack(Lease lease) {
+        if (closed || lease.expired) {
+            lease.client.close();
+            return;
+        }
+        idle.add(lease);
+        if (idle.size() > MAX_IDLE) {
+            idle.remove(0).client.close();
+        }
+    }
+
+    private synchronized void expire(Lease lease) {
+        lease.expired = true;
+        if (idle.remove(lease)) {
+            lease.client.close();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        idle.forEach(lease -> lease.client.close());
+        idle.clear();
+    }
+}

@@ -1,0 +1,54 @@
+package io.flotilla.console.web;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.wire.frame.ErrorCode;
+
+/** Ends a request with an HTTP status and a message for the user, which says what is wrong and what to do. No stack trace. */
+public final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+
+    Refusal(int status, String message) {
+        super(message, null, false, false);
+        this.status = status;
+    }
+
+    public static Refusal badInput(String message) {
+        return new Refusal(400, message);
+    }
+
+    public static Refusal notFound(String message) {
+        return new Refusal(404, message);
+    }
+
+    /** Translates a failure of the cluster. */
+    static Refusal of(ClientException failure) {
+        int status;
+        if (failure.isDenial()) {
+            status = 403;
+        } else if (failure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            status = 404;
+        } else {
+            status = failure.retriable() ? 503 : 400;
+        }
+        return new Refusal(status, Formats.sentence(String.valueOf(failure.getMessage())));
+    }
+
+    public int status() {
+        return status;
+    }
+
+    public String title() {
+        return switch (status) {
+            case 403 -> "Not allowed";
+            case 404 -> "Not found";
+            case 503 -> "The cluster did not answer";
+            default -> "That did not work";
+        };
+    }
+
+    public String text() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,5 @@
+<%-- The field that Visit.requireConfirmation checks. --%>
+@param String name
+<label><span>Type <code>${name}</code> to confirm</span>
+  <input name="confirm" data-confirm="${name}" autocomplete="off" autocapitalize="off" spellcheck="false" required>
+</label>
