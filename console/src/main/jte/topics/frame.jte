@@ -10,7 +10,7 @@
   <div class="heading"><h1>${topic}</h1></div>
   <nav class="tabs" aria-label="This topic">
     @template.ui.tab(visit = visit, href = Links.topic(topic), label = "Partitions")
-    @template.ui.tab(visit = visit, href = Links.topic(topic) + "/records", label = "Records")
+    @template.ui.tab(visit = visit, href = Links.topic(topic) + "/records", label = "Records", nested = true)
     @template.ui.tab(visit = visit, href = Links.topic(topic) + "/settings", label = "Settings")
     @if(!visit.readOnly())@template.ui.tab(visit = visit, href = Links.topic(topic) + "/manage", label = "Manage")@endif
   </nav>

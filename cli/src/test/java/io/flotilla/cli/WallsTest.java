@@ -1,6 +1,7 @@
 package io.flotilla.cli;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -18,6 +19,8 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -153,7 +156,7 @@ class WallsTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.flotilla.raft..", "io.flotilla.log..", "io.flotilla.broker..", "io.flotilla.cli..");
 
-    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties and the certificate. */
+    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate and the codes of ACLs. */
     @ArchTest
     static final ArchRule theConsoleIsAClient = noClasses()
             .that()
@@ -161,7 +164,8 @@ class WallsTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.flotilla.broker..")
                     .and(not(resideInAnyPackage(
-                            "io.flotilla.broker.config", "io.flotilla.broker.env", "io.flotilla.broker.net.tls"))));
+                            "io.flotilla.broker.config", "io.flotilla.broker.env", "io.flotilla.broker.net.tls")))
+                    .and(not(belongToAnyOf(Operation.class, ResourceType.class))));
 
     // Time, threads and chance come through the ports, so that a simulation decides them.
 

@@ -48,6 +48,19 @@ public record Group(
         return type != GroupType.CLASSIC || protocol.isEmpty() || protocol.equals(ConsumerProtocol.TYPE);
     }
 
+    /** Whether the end of a partition is unknown, so that {@link #lag} may be too low. */
+    public boolean lacksEnds() {
+        return partitions.stream().anyMatch(progress -> progress.end() == null);
+    }
+
+    /** The topics of its partitions, in order. */
+    public List<String> topics() {
+        return partitions.stream()
+                .map(progress -> progress.partition().topic())
+                .distinct()
+                .toList();
+    }
+
     /** The sum of the lags that are known; null if none is. */
     public @Nullable Long lag() {
         return partitions.stream()

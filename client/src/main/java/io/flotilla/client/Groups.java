@@ -34,7 +34,8 @@ public final class Groups {
 
     /** Like {@link #list}, but does not wait for brokers that are down. */
     public Partial<Listed> listAvailable() {
-        return Partial.fromBrokers(client, this::listOf).sorted(Comparator.comparing(Listed::id));
+        return Partial.fromCoordinators(client, "__consumer_offsets", this::listOf)
+                .sorted(Comparator.comparing(Listed::id));
     }
 
     private List<Listed> listOf(int broker) {

@@ -8,18 +8,20 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the brokers that answered know.
+ * What the coordinators that answered know.
  *
  * @param missingBrokers the ids of those that were asked in vain
+ * @param leaderless the partitions of the coordinators' topic that have no leader, if the user may describe that topic
  */
 @NullMarked
-public record Partial<T>(List<T> items, List<Integer> missingBrokers) {
+public record Partial<T>(List<T> items, List<Integer> missingBrokers, List<TopicPartition> leaderless) {
     /** Asks each broker once. */
-    static <T> Partial<T> fromBrokers(KafkaClient client, IntFunction<List<T>> ask) {
+    static <T> Partial<T> fromCoordinators(KafkaClient client, String stateTopic, IntFunction<List<T>> ask) {
+        // Naming the topic would put a denial into the audit log for most users.
+        MetadataResponse cluster = client.retrying(() -> client.metadata(null, false));
         List<T> items = new ArrayList<>();
         List<Integer> missing = new ArrayList<>();
-        for (MetadataResponse.Broker broker :
-                client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
+        for (MetadataResponse.Broker broker : cluster.brokers()) {
             try {
                 items.addAll(ask.apply(broker.nodeId()));
             } catch (ClientException e) {
@@ -29,10 +31,20 @@ public record Partial<T>(List<T> items, List<Integer> missingBrokers) {
                 missing.add(broker.nodeId());
             }
         }
-        return new Partial<>(items, missing);
+        List<TopicPartition> leaderless = cluster.topics().stream()
+                .filter(topic -> stateTopic.equals(topic.name()))
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.leaderId() < 0)
+                .map(partition -> new TopicPartition(stateTopic, partition.partitionIndex()))
+                .toList();
+        return new Partial<>(items, missing, leaderless);
+    }
+
+    public boolean isComplete() {
+        return missingBrokers.isEmpty() && leaderless.isEmpty();
     }
 
     Partial<T> sorted(Comparator<T> order) {
-        return new Partial<>(items.stream().sorted(order).toList(), missingBrokers);
+        return new Partial<>(items.stream().sorted(order).toList(), missingBrokers, leaderless);
     }
 }

@@ -69,15 +69,29 @@ public final class RecordBrowser {
      * @param resume the {@link Page#next} of the page before, or empty
      */
     public Page read(Collection<Integer> partitions, Position from, Map<Integer, Long> resume) {
-        List<PartitionScan> scans = open(partitions, from, resume);
-        SortedMap<Integer, Long> began = positions(scans, resume);
+        return page(open(partitions, from, resume, Map.of()), resume);
+    }
+
+    /**
+     * Reads backward from the end, for a live tail. What does not fit into the page counts as {@link Page#remaining}.
+     *
+     * @param seen the {@link Page#began} of the page before; no record below these offsets is read
+     */
+    public Page readSince(Collection<Integer> partitions, Map<Integer, Long> seen) {
+        return page(open(partitions, new Position.End(), Map.of(), seen), seen);
+    }
+
+    /** A partition that could not be opened keeps its offset in {@code earlier}. */
+    private Page page(List<PartitionScan> scans, Map<Integer, Long> earlier) {
+        SortedMap<Integer, Long> began = positions(scans, earlier);
         long before = remaining(scans);
         List<Found> found = merge(scans);
         long after = remaining(scans);
-        return new Page(found, began, positions(scans, resume), before - after, after, unavailable);
+        return new Page(found, began, positions(scans, earlier), before - after, after, unavailable);
     }
 
-    private List<PartitionScan> open(Collection<Integer> numbers, Position from, Map<Integer, Long> resume) {
+    private List<PartitionScan> open(
+            Collection<Integer> numbers, Position from, Map<Integer, Long> resume, Map<Integer, Long> floors) {
         List<TopicPartition> partitions = numbers.stream().map(this::partition).toList();
         Map<TopicPartition, Long> ends = offsets(partitions, Topics.LATEST);
         Map<TopicPartition, Long> starts = offsets(ends.keySet(), Topics.EARLIEST);
@@ -99,7 +113,8 @@ public final class RecordBrowser {
             long offset = resume.getOrDefault(
                     partition.partition(), offsetOf(from, start, end, timed.getOrDefault(partition, end)));
             WindowReader reader = new WindowReader(client, directory, partition, query, keep, fetchBytes);
-            scans.add(new PartitionScan(reader, Math.min(start, end), end, offset));
+            long floor = Math.max(start, floors.getOrDefault(partition.partition(), start));
+            scans.add(new PartitionScan(reader, Math.min(floor, end), end, offset));
         }
         return scans;
     }
@@ -178,9 +193,8 @@ public final class RecordBrowser {
         return bytesRead == 0 || (bytesRead < query.maxBytes() && elapsedMs < query.maxMillis());
     }
 
-    /** An unavailable partition keeps its place. */
-    private static SortedMap<Integer, Long> positions(List<PartitionScan> scans, Map<Integer, Long> resume) {
-        SortedMap<Integer, Long> positions = new TreeMap<>(resume);
+    private static SortedMap<Integer, Long> positions(List<PartitionScan> scans, Map<Integer, Long> earlier) {
+        SortedMap<Integer, Long> positions = new TreeMap<>(earlier);
         scans.forEach(scan -> positions.put(scan.partition(), scan.position()));
         return positions;
     }

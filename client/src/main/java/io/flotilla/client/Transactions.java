@@ -89,7 +89,7 @@ public final class Transactions {
                 .stateFilters(
                         STATES.stream().filter(state -> !ENDED.contains(state)).toList())
                 .build();
-        return Partial.fromBrokers(client, broker -> {
+        return Partial.fromCoordinators(client, "__transaction_state", broker -> {
                     List<String> ids =
                             list(broker, request).stream().map(Listed::id).toList();
                     return describe(broker, ids).stream()

@@ -122,6 +122,26 @@ class RecordBrowserTest {
         assertThat(page.next()).isEqualTo(Map.of(0, 1L, 1, 0L, 2, 1L));
     }
 
+    @Test
+    void aTailReturnsTheNewestRecordsAndCountsThoseThatItSkips() {
+        append(0, builder -> builder.append(++time, "k", "seen"));
+        Page first = read(BACKWARD, "", AMPLE_BYTES, Map.of());
+        for (int i = 0; i < 25; i++) {
+            append(i % 2, builder -> builder.append(++time, "k", "new"));
+        }
+        Page burst = browser(BACKWARD, "", AMPLE_BYTES).readSince(PARTITIONS, first.began());
+        assertThat(burst.found())
+                .hasSize(20)
+                .first()
+                .extracting(Found::timestamp)
+                .isEqualTo(time);
+        assertThat(burst.remaining()).isEqualTo(5);
+        assertThat(browser(BACKWARD, "", AMPLE_BYTES)
+                        .readSince(PARTITIONS, burst.began())
+                        .found())
+                .isEmpty();
+    }
+
     private List<Page> pages(Direction direction, String search, long maxBytes) {
         List<Page> pages = new ArrayList<>();
         Page page = null;
@@ -134,9 +154,13 @@ class RecordBrowserTest {
     }
 
     private Page read(Direction direction, String search, long maxBytes, Map<Integer, Long> resume) {
-        RecordQuery query = new RecordQuery(direction, search, Isolation.READ_UNCOMMITTED, 20, 100, maxBytes, 60_000);
         Position from = direction == FORWARD ? new Position.Start() : new Position.End();
-        return new RecordBrowser(client, "t", query).read(PARTITIONS, from, resume);
+        return browser(direction, search, maxBytes).read(PARTITIONS, from, resume);
+    }
+
+    private RecordBrowser browser(Direction direction, String search, long maxBytes) {
+        return new RecordBrowser(
+                client, "t", new RecordQuery(direction, search, Isolation.READ_UNCOMMITTED, 20, 100, maxBytes, 60_000));
     }
 
     private static List<Found> found(List<Page> pages) {

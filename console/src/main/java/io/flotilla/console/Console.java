@@ -7,8 +7,14 @@ import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.client.ClientProfile;
 import io.flotilla.client.ClientSecurity;
 import io.flotilla.client.KafkaClient;
+import io.flotilla.console.access.AclPages;
+import io.flotilla.console.access.QuotaPages;
+import io.flotilla.console.access.UserPages;
+import io.flotilla.console.groups.GroupPages;
 import io.flotilla.console.http.HttpServer;
 import io.flotilla.console.http.Response;
+import io.flotilla.console.records.RecordPages;
+import io.flotilla.console.transactions.TransactionPages;
 import io.flotilla.console.web.Clients;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Site;
@@ -40,6 +46,12 @@ public final class Console implements AutoCloseable {
     private static Router routes() {
         Router router = new Router();
         router.get("/", visit -> Response.redirect("/topics"));
+        RecordPages.addTo(router);
+        GroupPages.addTo(router);
+        TransactionPages.addTo(router);
+        UserPages.addTo(router);
+        AclPages.addTo(router);
+        QuotaPages.addTo(router);
         return router;
     }
 

@@ -22,6 +22,11 @@ public final class Refusal extends RuntimeException {
         return new Refusal(404, message);
     }
 
+    /** The cluster cannot answer now, and trying again may help. */
+    public static Refusal unavailable(String message) {
+        return new Refusal(503, message);
+    }
+
     /** Translates a failure of the cluster. */
     static Refusal of(ClientException failure) {
         int status;

@@ -1,0 +1,64 @@
+package io.flotilla.console.access;
+
+import io.flotilla.client.Acls;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Paging;
+import io.flotilla.console.web.Part;
+import io.flotilla.console.web.Refusal;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import java.util.Comparator;
+import java.util.List;
+
+/** Lists, creates and deletes ACLs. */
+public final class AclPages {
+    private AclPages() {}
+
+    public static void addTo(Router router) {
+        router.get("/acls", visit -> visit.page("access/acls", Part.load(() -> Paging.of(visit, list(visit)))));
+        router.post("/acls", AclPages::create);
+        router.get("/acls/delete", AclPages::confirm);
+        router.post("/acls/delete", AclPages::delete);
+    }
+
+    private static List<Acl> list(Visit visit) {
+        String search = visit.text("q").strip();
+        return new Acls(visit.client())
+                .list(Acl.ALL).stream()
+                        .map(Acl::of)
+                        .filter(acl ->
+                                acl.principal().contains(search) || acl.name().contains(search))
+                        .sorted(Comparator.comparing(Acl::principal)
+                                .thenComparing(Acl::type)
+                                .thenComparing(Acl::name)
+                                .thenComparing(Acl::operation))
+                        .toList();
+    }
+
+    private static Response create(Visit visit) {
+        List<Acl> acls = Acl.enteredIn(visit);
+        new Acls(visit.client()).create(acls.stream().map(Acl::creation).toList());
+        return visit.done(
+                "/acls",
+                "Created " + Formats.count(acls.size(), "ACL") + " for "
+                        + acls.get(0).user() + ".");
+    }
+
+    private static Response confirm(Visit visit) {
+        Acl acl = Acl.linkedBy(visit);
+        String effect = acl.deny()
+                ? "The user gains this right at once if another ACL allows it."
+                : "The user loses this right at once, unless another ACL allows it.";
+        return visit.page("access/delete", new Deletion("ACL", acl.description(), effect, acl.user()));
+    }
+
+    private static Response delete(Visit visit) {
+        Acl acl = Acl.linkedBy(visit);
+        visit.requireConfirmation(acl.user());
+        if (new Acls(visit.client()).delete(List.of(acl.filter())).isEmpty()) {
+            throw Refusal.notFound("There is no such ACL. Someone may have deleted it already.");
+        }
+        return visit.done("/acls", "Deleted the ACL: " + acl.description() + ".");
+    }
+}

@@ -1,0 +1,95 @@
+package io.flotilla.console.groups;
+
+import io.flotilla.client.Group;
+import io.flotilla.client.Groups;
+import io.flotilla.client.Groups.Listed;
+import io.flotilla.client.Partial;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Paging;
+import io.flotilla.console.web.Refusal;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, describes and deletes groups. */
+public final class GroupPages {
+    private GroupPages() {}
+
+    /** A line of the list; {@code group} is null if its coordinator did not describe it. */
+    public record Row(Listed listed, @Nullable Group group, Trend trend) {}
+
+    /** A page of the groups that match the filters, and all that were listed. */
+    public record Listing(Paging<Row> rows, Partial<Listed> all) {}
+
+    /** One group with its recent lag. */
+    public record Details(Group group, Trend trend) {}
+
+    public static void addTo(Router router) {
+        router.get("/groups", GroupPages::list);
+        router.get("/group", visit -> visit.page("groups/offsets", details(visit)));
+        router.get("/group/members", visit -> visit.page("groups/members", find(visit)));
+        router.get("/group/delete", visit -> visit.page("groups/delete", find(visit)));
+        router.post("/group/delete", GroupPages::delete);
+        SeekForm.addTo(router);
+    }
+
+    /** Writes a group's total lag, and marks one that lacks partitions. */
+    public static String lag(Group group) {
+        return (group.lag() != null && group.lacksEnds() ? "≥ " : "") + Formats.number(group.lag());
+    }
+
+    static Group find(Visit visit) {
+        String id = visit.text("id");
+        return new Groups(visit.client())
+                .find(id)
+                .orElseThrow(
+                        () -> Refusal.notFound("There is no group '" + id + "'. It may have expired or been deleted."));
+    }
+
+    /** Describes only the groups of one page, so the cost hardly depends on how many there are. */
+    private static Response list(Visit visit) {
+        Groups groups = new Groups(visit.client());
+        Partial<Listed> all = groups.listAvailable();
+        Paging<Listed> page = Paging.of(visit, matching(visit, all.items()));
+        Map<String, Group> described = page.items().isEmpty()
+                ? Map.of()
+                : groups.describeAvailable(page.items()).stream()
+                        .collect(Collectors.toMap(Group::id, Function.identity()));
+        List<Row> rows = page.items().stream()
+                .map(listed -> row(visit, listed, described.get(listed.id())))
+                .toList();
+        return visit.page("groups/list", new Listing(page.with(rows), all));
+    }
+
+    private static List<Listed> matching(Visit visit, List<Listed> groups) {
+        String search = visit.text("q").strip().toLowerCase(Locale.ROOT);
+        String type = visit.text("type");
+        return groups.stream()
+                .filter(group -> group.id().toLowerCase(Locale.ROOT).contains(search))
+                .filter(group -> type.isEmpty() || group.type().toString().equals(type))
+                .toList();
+    }
+
+    private static Row row(Visit visit, Listed listed, @Nullable Group group) {
+        return new Row(listed, group, group == null ? Trend.NONE : LagHistory.observe(visit, group));
+    }
+
+    private static Details details(Visit visit) {
+        Group group = find(visit);
+        return new Details(group, LagHistory.observe(visit, group));
+    }
+
+    private static Response delete(Visit visit) {
+        String id = visit.text("id");
+        visit.requireConfirmation(id);
+        new Groups(visit.client()).delete(id);
+        LagHistory.of(visit).forget(id);
+        return visit.done("/groups", "Deleted group " + id + ".");
+    }
+}

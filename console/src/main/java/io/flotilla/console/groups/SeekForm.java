@@ -1,0 +1,100 @@
+package io.flotilla.console.groups;
+
+import io.flotilla.client.Group;
+import io.flotilla.client.Position;
+import io.flotilla.client.Seek;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.Topics;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Attempt;
+import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Links;
+import io.flotilla.console.web.Positions;
+import io.flotilla.console.web.Refusal;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Previews new offsets for a group, and then sets them. */
+public final class SeekForm {
+    private SeekForm() {}
+
+    /** The form for a group; {@code preview} is null until the user has asked for one. */
+    public record Model(Group group, @Nullable Attempt<Preview> preview) {}
+
+    /**
+     * What a seek would do.
+     *
+     * @param action the URL that does it
+     */
+    public record Preview(List<Seek.Step> steps, String action) {
+        /** How far a step moves the group; zero where it has no offset yet. */
+        public static long distance(Seek.Step step) {
+            return step.offset() == null ? 0 : step.newOffset() - step.offset();
+        }
+
+        public long repeated() {
+            return steps.stream()
+                    .mapToLong(step -> Math.max(0, -distance(step)))
+                    .sum();
+        }
+
+        public long skipped() {
+            return steps.stream().mapToLong(step -> Math.max(0, distance(step))).sum();
+        }
+    }
+
+    static void addTo(Router router) {
+        router.get("/group/seek", SeekForm::form);
+        router.post("/group/seek", SeekForm::apply);
+    }
+
+    private static Response form(Visit visit) {
+        Group group = GroupPages.find(visit);
+        Attempt<Preview> preview = visit.text("to").isEmpty() ? null : Attempt.of(() -> preview(visit, group));
+        return visit.page("groups/seek", new Model(group, preview));
+    }
+
+    private static Preview preview(Visit visit, Group group) {
+        Position to = Positions.position(visit, "to");
+        // An age such as 15m must still mean the previewed time when the user confirms.
+        String at = to instanceof Position.Time time ? time.time().toString() : visit.text("at");
+        return new Preview(plan(visit, group, to).steps(), visit.link("at", at, "page", ""));
+    }
+
+    private static Response apply(Visit visit) {
+        visit.requireConfirmation(visit.text("id"));
+        Group group = GroupPages.find(visit);
+        if (visit.text("to").isEmpty()) {
+            throw Refusal.badInput("Choose where to seek to.");
+        }
+        Seek seek = plan(visit, group, Positions.position(visit, "to"));
+        seek.apply();
+        LagHistory.of(visit).forget(group.id());
+        return visit.done(
+                Links.group(group.id()),
+                "Set the offsets of " + Formats.count(seek.steps().size(), "partition") + ".");
+    }
+
+    private static Seek plan(Visit visit, Group group, Position to) {
+        return Seek.plan(visit.client(), group, partitions(visit, group), to);
+    }
+
+    private static List<TopicPartition> partitions(Visit visit, Group group) {
+        String topic = visit.text("topic").strip();
+        if (!topic.isEmpty()) {
+            List<TopicPartition> all = new Topics(visit.client()).partitions(topic, List.of());
+            return Positions.partitions(visit, all.size()).stream()
+                    .map(all::get)
+                    .toList();
+        }
+        if (group.partitions().isEmpty()) {
+            throw Refusal.badInput("This group has no offsets yet, so name a topic.");
+        }
+        if (!visit.text("partition").isBlank()) {
+            throw Refusal.badInput("Name the topic of these partitions.");
+        }
+        return group.partitions().stream().map(Group.Progress::partition).toList();
+    }
+}

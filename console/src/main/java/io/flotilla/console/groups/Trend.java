@@ -1,0 +1,63 @@
+package io.flotilla.console.groups;
+
+import io.flotilla.console.web.Formats;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** The recent lag of one group, oldest sample first and at distinct times. Immutable. */
+public record Trend(List<Sample> samples) {
+    static final Trend NONE = new Trend(List.of());
+
+    /** A total lag, at a time in milliseconds on a monotonic clock. */
+    public record Sample(long millis, long lag) {}
+
+    /** Whether there are enough samples for a line. */
+    public boolean isKnown() {
+        return samples.size() > 1;
+    }
+
+    /** Returns the points of an SVG line in a box of 100 by 100, whose bottom is a lag of zero. */
+    public String points() {
+        double highest = Math.max(1, highest());
+        return samples.stream()
+                .map(sample -> String.format(
+                        Locale.ROOT,
+                        "%.1f,%.1f",
+                        100.0 * (sample.millis() - samples.get(0).millis()) / spanMillis(),
+                        100 - 100 * sample.lag() / highest))
+                .collect(Collectors.joining(" "));
+    }
+
+    public long highest() {
+        return samples.stream().mapToLong(Sample::lag).max().orElse(0);
+    }
+
+    public long spanMillis() {
+        return last().millis() - samples.get(0).millis();
+    }
+
+    public String tone() {
+        return change() > 0 ? "warn" : change() < 0 ? "ok" : "";
+    }
+
+    /** Returns a text such as {@code Rising by 12/s}. */
+    public String words() {
+        if (change() == 0) {
+            return "Steady";
+        }
+        double perSecond = Math.abs(change()) * 1000.0 / spanMillis();
+        String rate = perSecond >= 1
+                ? Formats.number(Math.round(perSecond)) + "/s"
+                : Math.max(1, Math.round(perSecond * 60)) + "/min";
+        return (change() > 0 ? "Rising by " : "Falling by ") + rate;
+    }
+
+    private long change() {
+        return isKnown() ? last().lag() - samples.get(0).lag() : 0;
+    }
+
+    private Sample last() {
+        return samples.get(samples.size() - 1);
+    }
+}

@@ -1,0 +1,68 @@
+package io.flotilla.console.records;
+
+import io.flotilla.client.RecordBrowser.Page;
+import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Visit;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A page of records, with the links that lead on from it.
+ *
+ * @param forward whether it lists the oldest first
+ * @param partitions those that were read, in order
+ * @param leftOut how many more were asked for than a page reads
+ */
+public record Listing(Page page, boolean forward, Rendering rendering, List<Integer> partitions, int leftOut) {
+    /** Whether a limit on bytes or time, or a missing leader, ended the page before it was full. */
+    public boolean stoppedEarly() {
+        return page.remaining() > 0 && page.found().size() < RecordPages.MAX_RECORDS;
+    }
+
+    /** Says how far the page got. */
+    public String summary(boolean search) {
+        String order = forward ? "oldest first" : "newest first";
+        if (!search) {
+            return Formats.count(page.found().size(), "record") + ", " + order;
+        }
+        int matches = page.found().size();
+        return "%s in %s, %s"
+                .formatted(
+                        matches + (matches == 1 ? " match" : " matches"),
+                        Formats.count(page.covered(), "offset"),
+                        order);
+    }
+
+    /** Says what lies ahead. */
+    public String rest() {
+        return page.remaining() == 0
+                ? "No " + (forward ? "newer" : "older") + " records"
+                : Formats.count(page.remaining(), (forward ? "newer" : "older") + " offset") + " left";
+    }
+
+    /** Returns the URL that goes on in the same direction. */
+    public String onward(Visit visit) {
+        return link(visit, forward, page.next());
+    }
+
+    /** Returns the URL that reads the other way from where this page began. */
+    public String back(Visit visit) {
+        return link(visit, !forward, page.began());
+    }
+
+    /** Returns the URL with which a live tail asks for what is newer than this page. */
+    public String poll(Visit visit) {
+        return visit.link("seen", Cursor.format(page.began()));
+    }
+
+    /** Returns the URL of the partitions that follow those of this page. */
+    public String nextPartitions(Visit visit) {
+        int last = partitions.get(partitions.size() - 1);
+        return visit.link("partition", (last + 1) + "-" + (last + leftOut), "after", "", "before", "");
+    }
+
+    private static String link(Visit visit, boolean forward, Map<Integer, Long> offsets) {
+        String cursor = Cursor.format(offsets);
+        return visit.link("after", forward ? cursor : "", "before", forward ? "" : cursor, "tail", "");
+    }
+}

@@ -1,0 +1,78 @@
+package io.flotilla.console.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.client.NewRecord;
+import io.flotilla.client.Producer;
+import io.flotilla.client.Topics;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Links;
+import io.flotilla.console.web.Refusal;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.RecordHeader;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Produces one record. */
+final class ProduceForm {
+    private static final short ACKS_ALL = -1;
+
+    private ProduceForm() {}
+
+    static void addTo(Router router) {
+        router.get("/topics/{topic}/records/new", visit -> visit.page("records/produce", partitionCount(visit)));
+        router.post("/topics/{topic}/records", ProduceForm::produce);
+    }
+
+    /** Fails for a topic that does not exist, which a producer would create. */
+    private static int partitionCount(Visit visit) {
+        return new Topics(visit.client())
+                .describe(visit.text("topic"))
+                .partitions()
+                .size();
+    }
+
+    private static Response produce(Visit visit) {
+        String topic = visit.text("topic");
+        NewRecord record = record(visit);
+        try (Producer producer = new Producer(visit.client(), topic, ACKS_ALL, Compression.NONE)) {
+            producer.add(record);
+            producer.flush();
+        }
+        return visit.done(Links.topic(topic) + "/records", "Produced a record to " + topic + ".");
+    }
+
+    private static NewRecord record(Visit visit) {
+        OptionalLong partition = visit.number("partition", 0, partitionCount(visit) - 1);
+        String key = visit.text("key");
+        // Browsers send each line break of a text area as CR LF.
+        String value = visit.text("value").replace("\r\n", "\n");
+        boolean tombstone = !visit.text("tombstone").isEmpty();
+        if (tombstone && !value.isEmpty()) {
+            throw Refusal.badInput("A tombstone has no value. Clear the value or the checkbox.");
+        }
+        return new NewRecord(
+                key.isEmpty() ? null : key.getBytes(UTF_8),
+                tombstone ? null : value.getBytes(UTF_8),
+                headers(visit.text("headers")),
+                partition.isPresent() ? (int) partition.getAsLong() : null,
+                null);
+    }
+
+    private static List<RecordHeader> headers(String lines) {
+        return lines.lines()
+                .filter(line -> !line.isBlank())
+                .map(ProduceForm::header)
+                .toList();
+    }
+
+    private static RecordHeader header(String line) {
+        int equals = line.indexOf('=');
+        if (equals < 1) {
+            throw Refusal.badInput("'" + line + "' is not a header; write one name=value on each line.");
+        }
+        return RecordHeader.of(line.substring(0, equals), line.substring(equals + 1));
+    }
+}

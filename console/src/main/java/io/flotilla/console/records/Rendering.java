@@ -1,0 +1,140 @@
+package io.flotilla.console.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import io.flotilla.client.Excerpt;
+import io.flotilla.console.web.Refusal;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** How a page writes the bytes of a record. Each way falls back to the next where it does not apply. */
+public enum Rendering {
+    /** Indented, if it is a JSON object or array. */
+    JSON,
+    /** As it is, if it is UTF-8 without control characters. */
+    TEXT,
+    HEX;
+
+    private static final int HEX_LINE_BYTES = 16;
+
+    /** Indentation grows with depth, so deep nesting could multiply a value's size. */
+    private static final int MAX_JSON_GROWTH = 8;
+
+    private static final JsonFactory JSON_FACTORY = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
+    static Rendering named(String name) {
+        return switch (name) {
+            case "", "text" -> TEXT;
+            case "json" -> JSON;
+            case "hex" -> HEX;
+            default -> throw Refusal.badInput("'format' must be text, json or hex.");
+        };
+    }
+
+    /** Writes a key or a header's value for one line. */
+    public String inline(@Nullable Excerpt bytes) {
+        if (bytes == null) {
+            return "null";
+        }
+        return text(bytes).orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes.head()))
+                + (bytes.isWhole() ? "" : "…");
+    }
+
+    /** Writes a value on as many lines as it needs. */
+    public String block(Excerpt bytes) {
+        return text(bytes)
+                        .map(text -> this == JSON ? json(text, bytes.isWhole()).orElse(text) : text)
+                        .orElseGet(() -> hexDump(bytes.head()))
+                + (bytes.isWhole() ? "" : "…");
+    }
+
+    /** Whether {@link #block} writes a hex dump, whose lines must not wrap. */
+    public boolean isHex(Excerpt bytes) {
+        return text(bytes).isEmpty();
+    }
+
+    private Optional<String> text(Excerpt bytes) {
+        CharBuffer chars = CharBuffer.allocate(bytes.head().length);
+        // An excerpt may end within a character.
+        if (this == HEX
+                || UTF_8.newDecoder()
+                        .decode(ByteBuffer.wrap(bytes.head()), chars, bytes.isWhole())
+                        .isError()) {
+            return Optional.empty();
+        }
+        String text = chars.flip().toString();
+        boolean binary = text.chars().anyMatch(c -> Character.isISOControl(c) && c != '\n' && c != '\r' && c != '\t');
+        return binary ? Optional.empty() : Optional.of(text);
+    }
+
+    private static Optional<String> json(String text, boolean whole) {
+        if (!text.stripLeading().startsWith("{") && !text.stripLeading().startsWith("[")) {
+            return Optional.empty();
+        }
+        StringWriter out = new StringWriter();
+        try (JsonParser parser = JSON_FACTORY.createParser(text);
+                JsonGenerator generator = generator(out)) {
+            while (parser.nextToken() != null) {
+                if (parser.currentToken().isNumeric()) {
+                    // A number keeps the digits that it was written with.
+                    generator.writeNumber(parser.getText());
+                } else {
+                    generator.copyCurrentEvent(parser);
+                }
+                if (out.getBuffer().length() > MAX_JSON_GROWTH * text.length()) {
+                    return Optional.empty();
+                }
+            }
+        } catch (IOException e) {
+            if (whole || !(e instanceof JsonEOFException)) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(out.toString());
+    }
+
+    private static JsonGenerator generator(StringWriter out) throws IOException {
+        Separators separators = Separators.createDefaultInstance()
+                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectEmptySeparator("")
+                .withArrayEmptySeparator("");
+        DefaultIndenter indenter = new DefaultIndenter("  ", "\n");
+        return JSON_FACTORY
+                .createGenerator(out)
+                .disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT)
+                .setPrettyPrinter(new DefaultPrettyPrinter(separators)
+                        .withObjectIndenter(indenter)
+                        .withArrayIndenter(indenter));
+    }
+
+    private static String hexDump(byte[] bytes) {
+        StringBuilder dump = new StringBuilder();
+        for (int from = 0; from < bytes.length; from += HEX_LINE_BYTES) {
+            int to = Math.min(bytes.length, from + HEX_LINE_BYTES);
+            dump.append(from == 0 ? "" : "\n")
+                    .append(HexFormat.of().toHexDigits(from, 6))
+                    .append("  ")
+                    .append(HexFormat.ofDelimiter(" ").formatHex(bytes, from, to))
+                    .append("   ".repeat(from + HEX_LINE_BYTES - to))
+                    .append("  ");
+            for (int i = from; i < to; i++) {
+                dump.append(bytes[i] >= ' ' && bytes[i] <= '~' ? (char) bytes[i] : '.');
+            }
+        }
+        return dump.toString();
+    }
+}

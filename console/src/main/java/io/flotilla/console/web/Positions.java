@@ -1,0 +1,69 @@
+package io.flotilla.console.web;
+
+import io.flotilla.client.Position;
+import io.flotilla.client.TimeParser;
+import java.time.Clock;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Reads the fields with which forms name a place in a topic. Bad input is a {@link Refusal}. */
+public final class Positions {
+    private static final Pattern RANGE = Pattern.compile("(\\d{1,9})(?:\\s*[-–]\\s*(\\d{1,9}))?");
+
+    private Positions() {}
+
+    /**
+     * Reads a choice of {@code start}, {@code end} (the default), {@code offset} or {@code time}, and the field {@code at}.
+     *
+     * @param choice the name of the field that holds the choice
+     */
+    public static Position position(Visit visit, String choice) {
+        String at = visit.text("at").strip();
+        return switch (visit.text(choice)) {
+            case "", "end" -> new Position.End();
+            case "start" -> new Position.Start();
+            case "offset" -> offset(at);
+            case "time" -> time(at);
+            default -> throw Refusal.badInput("'" + choice + "' must be start, end, offset or time.");
+        };
+    }
+
+    /** Reads the field {@code partition}: a number, a range such as {@code 0-9}, or nothing for all. */
+    public static List<Integer> partitions(Visit visit, int count) {
+        String text = visit.text("partition").strip();
+        if (text.isEmpty()) {
+            return IntStream.range(0, count).boxed().toList();
+        }
+        Matcher range = RANGE.matcher(text);
+        if (range.matches()) {
+            int first = Integer.parseInt(range.group(1));
+            int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
+            if (first <= last && last < count) {
+                return IntStream.rangeClosed(first, last).boxed().toList();
+            }
+        }
+        throw Refusal.badInput(
+                "'%s' names no partitions of this topic. Write a number or a range within 0-%d, or nothing for all."
+                        .formatted(text, count - 1));
+    }
+
+    private static Position offset(String text) {
+        String digits = text.replace(",", "");
+        if (!digits.matches("\\d{1,18}")) {
+            throw Refusal.badInput("'" + text + "' is not an offset; write a whole number of 0 or more.");
+        }
+        return new Position.Offset(Long.parseLong(digits));
+    }
+
+    /** Pages show UTC, so a time copied from one means the same here. */
+    private static Position time(String text) {
+        try {
+            return new Position.Time(new TimeParser(Clock.systemUTC()).parse(text.replaceFirst(" UTC$", "")));
+        } catch (IllegalArgumentException e) {
+            throw Refusal.badInput("'" + text
+                    + "' is not a time; write 2026-03-01 12:00 (UTC), or an age such as 30s, 15m, 2h or 7d.");
+        }
+    }
+}

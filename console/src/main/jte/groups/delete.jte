@@ -1,0 +1,17 @@
+@import io.flotilla.client.Group
+@import io.flotilla.console.web.*
+@param Visit visit
+@param Group model
+@template.groups.frame(visit = visit, group = model, content = @`
+  <section class="card narrow">
+    <header><h2>Delete this group</h2></header>
+    @if(model.members().isEmpty())
+      @template.ui.form(visit = visit, action = visit.link(), submit = "Delete group", danger = true, content = @`
+        <p>This deletes its offsets in ${Formats.count(model.partitions().size(), "partition")}, but no records. A client that joins later starts as if the group had never read.</p>
+        @template.ui.confirm(name = model.id())
+      `)
+    @else
+      @template.groups.occupied(group = model)
+    @endif
+  </section>
+`)

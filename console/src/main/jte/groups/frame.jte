@@ -1,0 +1,25 @@
+<%-- The heading and tabs of every page about one group. --%>
+@import gg.jte.Content
+@import io.flotilla.client.Group
+@import io.flotilla.console.web.*
+@param Visit visit
+@param Group group
+@param Content content
+!{String query = "?id=" + Links.encode(group.id());}
+@template.layout(visit = visit, title = group.id(), section = "Groups", head = @`<link rel="stylesheet" href="/assets/groups.css">`, content = @`
+  <p class="crumbs"><a href="/groups">Groups</a></p>
+  <div class="heading" id="heading" data-live="${visit.path().matches("/group(/members)?") ? "3000" : null}">
+    <h1>${group.id()}</h1>
+    @template.groups.state(state = group.state())
+    <span class="muted">${group.type().toString()} group@if(!group.readsPartitions()), protocol ${group.protocol()}@endif</span>
+  </div>
+  <nav class="tabs" aria-label="This group">
+    @template.ui.tab(visit = visit, href = "/group" + query, label = "Offsets")
+    @template.ui.tab(visit = visit, href = "/group/members" + query, label = "Members")
+    @if(!visit.readOnly())
+      @if(group.readsPartitions())@template.ui.tab(visit = visit, href = "/group/seek" + query, label = "Seek")@endif
+      @template.ui.tab(visit = visit, href = "/group/delete" + query, label = "Delete")
+    @endif
+  </nav>
+  ${content}
+`)

@@ -1,0 +1,54 @@
+@import io.flotilla.console.groups.GroupPages
+@import io.flotilla.console.web.*
+@import java.util.List
+@param Visit visit
+@param GroupPages.Listing model
+@template.layout(visit = visit, title = "Groups", section = "Groups", head = @`<link rel="stylesheet" href="/assets/groups.css">`, content = @`
+  <div class="heading"><h1>Groups</h1></div>
+  <form class="toolbar" method="get" action="/groups" role="search">
+    <input type="search" name="q" value="${visit.text("q")}" placeholder="Search groups" aria-label="Search groups">
+    <label><span class="hidden-label">Type</span>@template.ui.select(visit = visit, name = "type", submit = true, options = List.of("", "All types", "classic", "Classic", "consumer", "Consumer", "share", "Share", "streams", "Streams"))</label>
+    <button>Search</button>
+  </form>
+  <div class="stack" id="groups" data-live="3000">
+    @template.ui.partial(what = "groups", partial = model.all())
+    <section class="card">
+      @if(model.rows().total() > 0)
+        <div class="table"><table>
+          <thead><tr>
+            <th>Group</th><th class="wide-only">Type</th><th>State</th><th class="num wide-only">Members</th>
+            <th class="wide-only">Topics</th><th class="num">Lag</th><th class="wide-only trend-column">Trend</th>
+          </tr></thead>
+          <tbody>
+          @for(GroupPages.Row row : model.rows().items())
+            <tr>
+              <td class="wrap"><a href="${Links.group(row.listed().id())}">${row.listed().id()}</a></td>
+              <td class="wide-only">${row.listed().type().toString()}</td>
+              <td>@template.groups.state(state = row.listed().state())</td>
+              @if(row.group() == null)
+                <td class="muted" colspan="4">No details</td>
+              @else
+                <td class="num wide-only">${Formats.number(row.group().members().size())}</td>
+                <td class="wrap wide-only">@template.ui.topics(names = row.group().topics())</td>
+                <td class="num">${GroupPages.lag(row.group())}</td>
+                <td class="wide-only muted">
+                  @if(row.trend().isKnown())@template.groups.line(trend = row.trend()) ${row.trend().words()}
+                  @elseif(row.trend().samples().isEmpty())–@else Measuring…@endif
+                </td>
+              @endif
+            </tr>
+          @endfor
+          </tbody>
+        </table></div>
+        @template.ui.pager(visit = visit, paging = model.rows())
+      @elseif(!model.all().items().isEmpty())
+        @template.ui.empty(title = "No group matches", content = @`Change the search, or <a href="/groups">show all groups</a>.`)
+      @else
+        @template.ui.empty(title = "No groups", content = @`
+          A group appears when a consumer joins it, for example with <code>flotilla consume TOPIC --group NAME</code>.
+          @if(!visit.user().isEmpty())You see only the groups that you may describe.@endif
+        `)
+      @endif
+    </section>
+  </div>
+`)

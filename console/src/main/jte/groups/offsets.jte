@@ -1,0 +1,65 @@
+@import io.flotilla.client.*
+@import io.flotilla.console.groups.*
+@import io.flotilla.console.web.*
+@import java.time.Duration
+@param Visit visit
+@param GroupPages.Details model
+!{Group group = model.group(); Trend trend = model.trend(); Paging<Group.Progress> paging = Paging.of(visit, group.partitions());}
+@template.groups.frame(visit = visit, group = group, content = @`
+  <div class="stack" id="offsets" data-live="3000">
+    @if(group.lacksEnds())
+      <p class="notice warn"><strong>The lag is incomplete.</strong> No leader answered for the partitions marked below.</p>
+    @endif
+    <dl class="stats">
+      <div><dt>Lag</dt><dd>${GroupPages.lag(group)}</dd></div>
+      <div><dt>Trend</dt><dd>${trend.isKnown() ? trend.words() : trend.samples().isEmpty() ? "–" : "Measuring…"}</dd></div>
+      <div><dt>Members</dt><dd>${Formats.number(group.members().size())}</dd></div>
+      <div><dt>Partitions</dt><dd>${Formats.number(group.partitions().size())}</dd></div>
+    </dl>
+    @if(!trend.samples().isEmpty())
+      <section class="card">
+        <header><h2>Lag</h2>
+          <span class="muted">@if(trend.isKnown())The last ${Amounts.duration(Duration.ofMillis(trend.spanMillis()))}, from 0 to ${Formats.number(trend.highest())}@else Measured while this page is open@endif</span>
+        </header>
+        <div class="body lag-chart">@if(trend.isKnown())@template.groups.line(trend = trend)@endif</div>
+      </section>
+    @endif
+    <section class="card">
+      @if(paging.total() > 0)
+        <div class="table"><table>
+          <thead><tr>
+            <th>Partition</th><th class="num">${group.type() == GroupType.SHARE ? "Start" : "Committed"}</th>
+            <th class="num wide-only">End</th><th class="num">Lag</th><th class="wide-only">Read by</th>
+          </tr></thead>
+          <tbody>
+          @for(Group.Progress progress : paging.items())
+            !{TopicPartition partition = progress.partition();}
+            <tr>
+              <td class="wrap"><a href="${Links.partition(partition.topic(), partition.partition())}">${partition.toString()}</a></td>
+              <td class="num">
+                @if(progress.offset() == null)–@else
+                  <a href="${Links.topic(partition.topic())}/records?from=offset&amp;at=${progress.offset()}&amp;partition=${partition.partition()}" title="The records that the group reads next">${Formats.number(progress.offset())}</a>
+                @endif
+              </td>
+              <td class="num wide-only">${Formats.number(progress.end())}</td>
+              <td class="num">@if(progress.end() == null)<span class="badge warn">No leader</span>@else${Formats.number(progress.lag())}@endif</td>
+              <td class="wrap wide-only">
+                @if(progress.members().size() == 1)
+                  <bdi>${progress.members().get(0).clientId()}</bdi> <span class="muted">${progress.members().get(0).host()}</span>
+                @else
+                  <span class="muted">${progress.members().isEmpty() ? "Nobody" : Formats.count(progress.members().size(), "member")}</span>
+                @endif
+              </td>
+            </tr>
+          @endfor
+          </tbody>
+        </table></div>
+        @template.ui.pager(visit = visit, paging = paging)
+      @elseif(group.readsPartitions())
+        @template.ui.empty(title = "No offsets", content = @`They appear when a member gets partitions or commits.`)
+      @else
+        @template.ui.empty(title = "This group reads no partitions", content = @`Its members share other work. The tab Members lists them.`)
+      @endif
+    </section>
+  </div>
+`)

@@ -1,0 +1,29 @@
+@import io.flotilla.console.records.Listing
+@import io.flotilla.console.web.*
+@import java.util.List
+@param Visit visit
+@param Attempt<Listing> model
+!{String topic = visit.text("topic"); boolean tail = !visit.text("tail").isEmpty();}
+@template.topics.frame(visit = visit, topic = topic, head = @`
+  <link rel="stylesheet" href="/assets/records.css">
+  @if(tail)<script type="module" src="/assets/tail.js"></script>@endif
+`, content = @`
+  <form class="toolbar" method="get" action="${visit.path()}">
+    <label>Search <input type="search" name="q" value="${visit.text("q")}" maxlength="200" placeholder="Exact text in keys, values, headers"></label>
+    @if(tail)
+      <input type="hidden" name="tail" value="1">
+    @else
+      <label>From @template.ui.select(visit = visit, name = "from", options = List.of("end", "Newest", "start", "Oldest", "offset", "An offset", "time", "A time"))</label>
+      @template.ui.position(visit = visit)
+    @endif
+    <label>Partitions <input name="partition" value="${visit.text("partition")}" size="7" placeholder="All" title="A number, or a range such as 0-9" autocomplete="off"></label>
+    <label>Format @template.ui.select(visit = visit, name = "format", submit = true, options = List.of("text", "Text", "json", "JSON", "hex", "Hex"))</label>
+    <label class="check" title="Hides the records of aborted and open transactions"><input type="checkbox" name="committed" value="1" checked="${!visit.text("committed").isEmpty()}" data-submit> Committed only</label>
+    <button>Show</button>
+  </form>
+  @if(model.failed())
+    <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = model.problem())</p>
+  @else
+    @template.records.results(visit = visit, listing = model.get(), tail = tail)
+  @endif
+`)

@@ -1,0 +1,51 @@
+@import io.flotilla.client.*
+@import io.flotilla.console.records.Rendering
+@import io.flotilla.console.web.*
+@param Visit visit
+@param Found found
+@param Rendering rendering
+@param boolean single = false
+!{String topic = visit.text("topic"); String link = Links.topic(topic) + "/records/" + found.partition() + "/" + found.offset();}
+!{String command = "flotilla consume " + topic + " --partition " + found.partition() + " --offset " + found.offset() + " -n " + (found.nextOffset() - found.offset());}
+<div class="record-meta">
+  @if(!single)<a href="${link}">Partition ${found.partition()} · offset ${Formats.number(found.offset())}</a>@endif
+  <span class="muted">${found.timestamp() < 0 ? "No timestamp" : Formats.time(found.timestamp())}</span>
+  @if(found instanceof Found.Preview sized && sized.value() != null)<span class="muted push">${Amounts.bytes(sized.value().size())}</span>@endif
+</div>
+@if(found instanceof Found.Preview record)
+  <dl class="record">
+    @if(record.key() != null || single)
+      <dt>Key</dt>
+      <dd class="${record.key() == null ? "muted" : "mono"}">${record.key() == null ? "None" : rendering.inline(record.key())}</dd>
+    @endif
+    @if(record.headerCount() > 0)
+      <dt>Headers</dt>
+      <dd class="headers">
+        @for(Found.Header header : record.headers())<code><bdi>${header.name()}</bdi>=<bdi>${rendering.inline(header.value())}</bdi></code>@endfor
+        @if(record.headerCount() > record.headers().size())<span class="muted">${Formats.number(record.headerCount() - record.headers().size())} not shown</span>@endif
+      </dd>
+    @endif
+    <dt>Value</dt>
+    <dd>
+      @if(record.value() == null)
+        <span class="badge">Tombstone</span>
+      @elseif(record.value().size() == 0)
+        <span class="muted">Empty</span>
+      @else
+        <%-- A parser drops a line break that follows the opening tag of pre, but not of samp. --%>
+        <pre class="${rendering.isHex(record.value()) ? "hex" : null}"><samp>${rendering.block(record.value())}</samp></pre>
+        @if(!record.value().isWhole())
+          <p class="muted">The first ${Amounts.bytes(record.value().head().length)}.
+            @if(single)<code>${command}</code> prints all of it.@else<a href="${link}">Show more</a>@endif
+          </p>
+        @endif
+      @endif
+    </dd>
+  </dl>
+@elseif(found instanceof Found.Oversized batch)
+  <p class="notice info">
+    <strong>Too large to show or search.</strong>
+    This batch of ${Formats.count(batch.nextOffset() - batch.offset(), "offset")} takes ${Amounts.bytes(batch.storedBytes())}${batch.storedBytes() > RecordBrowser.MAX_BATCH_BYTES ? "" : " compressed"},
+    and the console unpacks at most ${Amounts.bytes(RecordBrowser.MAX_BATCH_BYTES)}. Read it with <code>${command}</code>.
+  </p>
+@endif
