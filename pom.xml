@@ -19,6 +19,7 @@
     <module>wire</module>
     <module>raft</module>
     <module>log</module>
+    <module>s3</module>
     <module>broker</module>
     <module>client</module>
     <module>console</module>
@@ -40,6 +41,8 @@
     <snappy.version>1.1.10.12</snappy.version>
     <pcollections.version>4.0.2</pcollections.version>
     <re2j.version>1.8</re2j.version>
+    <caffeine.version>3.2.2</caffeine.version>
+    <aws.version>2.59.7</aws.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
@@ -83,6 +86,7 @@
       <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>

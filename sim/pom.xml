@@ -13,6 +13,8 @@
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId></dependency>
+    <!-- For the distribution: a broker finds it as a service. -->
+    <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId></dependency>
   </dependencies>
 
   <build>

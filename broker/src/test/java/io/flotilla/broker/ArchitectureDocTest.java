@@ -27,7 +27,7 @@ class ArchitectureDocTest {
             named.add(types.group(1));
         }
         Set<String> known =
-                sourcesIn("wire", "raft", "log", "broker", "client", "console", "cli", "sim", "itests", "bench");
+                sourcesIn("wire", "raft", "log", "s3", "broker", "client", "console", "cli", "sim", "itests", "bench");
 
         assertThat(named).hasSizeGreaterThan(20).isSubsetOf(known);
     }

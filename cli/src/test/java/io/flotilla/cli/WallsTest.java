@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 class WallsTest {
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES =
-            List.of("wire", "raft", "log", "broker", "client", "console", "cli", "sim", "itests", "bench");
+            List.of("wire", "raft", "log", "s3", "broker", "client", "console", "cli", "sim", "itests", "bench");
 
     /** The real adapters of the ports, which are there to ask the operating system. */
     private static final DescribedPredicate<JavaClass> ADAPTERS = resideInAnyPackage(

@@ -1,0 +1,149 @@
+package io.flotilla.s3;
+
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.store.S3Provider;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** The objects under one prefix of a bucket. */
+final class S3ObjectStore implements ObjectStore {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+
+    private final S3Client client;
+    private final String bucket;
+    private final String root;
+    private final boolean checksums;
+    private final long partBytes;
+
+    S3ObjectStore(S3Client client, S3Provider.Settings settings, long partBytes) {
+        this.client = client;
+        this.bucket = settings.bucket().name();
+        this.root = settings.bucket().prefix();
+        this.checksums = settings.checksums();
+        this.partBytes = partBytes;
+    }
+
+    /** Lists one key. Unlike the answer to a HEAD request, the answer to this says what is wrong. */
+    void probe() throws ObjectStoreException {
+        try {
+            client.listObjectsV2(request -> request.bucket(bucket)
+                    .prefix(root)
+                    .maxKeys(1)
+                    .overrideConfiguration(call -> call.apiCallTimeout(PROBE_TIMEOUT)));
+        } catch (SdkException | UncheckedIOException e) {
+            throw S3Errors.translate("list objects", bucket, e);
+        }
+    }
+
+    @Override
+    public void put(String key, Content content) throws ObjectStoreException {
+        try (ContentParts parts = new ContentParts(content)) {
+            new Upload(client, bucket, root + key, checksums).send(parts, partBytes);
+        } catch (SdkException | UncheckedIOException e) {
+            throw S3Errors.translate("write " + key, bucket, e);
+        }
+    }
+
+    @Override
+    public ByteBuffer get(String key, long position, int length) throws ObjectStoreException {
+        String range = "bytes=" + position + "-" + (position + Math.max(1, length) - 1);
+        try {
+            return client.getObject(request -> request.bucket(bucket).key(root + key).range(range), (response, body) -> {
+                if (position > 0 && response.contentRange() == null) {
+                    throw SdkClientException.create("The store ignores the Range header");
+                }
+                long sent = Objects.requireNonNullElse(response.contentLength(), (long) length);
+                return read(body, (int) Math.min(length, sent));
+            });
+        } catch (SdkException | UncheckedIOException e) {
+            if (e instanceof S3Exception answer && answer.statusCode() == RANGE_NOT_SATISFIABLE) {
+                return ByteBuffer.allocate(0);
+            }
+            throw S3Errors.translate("read " + key, bucket, e);
+        }
+    }
+
+    private static ByteBuffer read(InputStream body, int length) {
+        byte[] bytes = new byte[length];
+        try {
+            if (body.readNBytes(bytes, 0, length) < length) {
+                throw RetryableException.create("The response ended early");
+            }
+            return ByteBuffer.wrap(bytes);
+        } catch (IOException e) {
+            throw RetryableException.create("The response broke off: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Page list(String prefix, String after) throws ObjectStoreException {
+        ListObjectsV2Request request = ListObjectsV2Request.builder()
+                .bucket(bucket)
+                .prefix(root + prefix)
+                .startAfter(after.isEmpty() ? null : root + after)
+                .maxKeys(MAX_KEYS)
+                .build();
+        try {
+            // S3 may send an empty page before more keys.
+            for (ListObjectsV2Response page : client.listObjectsV2Paginator(request)) {
+                List<Listed> objects = page.contents().stream()
+                        .map(object -> new Listed(object.key().substring(root.length()), object.size()))
+                        .toList();
+                if (!objects.isEmpty()) {
+                    return new Page(objects, Boolean.TRUE.equals(page.isTruncated()));
+                }
+            }
+            return new Page(List.of(), false);
+        } catch (SdkException | UncheckedIOException e) {
+            throw S3Errors.translate("list " + prefix, bucket, e);
+        }
+    }
+
+    @Override
+    public void delete(List<String> keys) throws ObjectStoreException {
+        if (keys.isEmpty()) {
+            return;
+        }
+        List<ObjectIdentifier> objects = keys.stream()
+                .map(key -> ObjectIdentifier.builder().key(root + key).build())
+                .toList();
+        List<S3Error> errors;
+        try {
+            errors = client.deleteObjects(request -> request.bucket(bucket)
+                            .delete(delete -> delete.objects(objects).quiet(true)))
+                    .errors();
+        } catch (SdkException | UncheckedIOException e) {
+            throw S3Errors.translate("delete " + keys.size() + " objects", bucket, e);
+        }
+        // The request succeeds even if no key could be deleted.
+        for (S3Error error : errors) {
+            String code = String.valueOf(error.code());
+            if (!code.equals("NoSuchKey")) {
+                throw new ObjectStoreException(
+                        S3Errors.kindOf(code),
+                        "Failed to delete " + error.key() + ": " + error.message() + " (" + code + ")");
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
