@@ -31,6 +31,7 @@ import io.flotilla.broker.peer.PeerIdentity;
 import io.flotilla.broker.peer.PeerLinks;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.quota.Quotas;
+import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.ReplicaMetrics;
@@ -130,7 +131,8 @@ final class BrokerParts {
                 environment.allocator(),
                 peers,
                 leaders,
-                new ReplicaMetrics(metrics));
+                new ReplicaMetrics(metrics),
+                RemoteReads.of(config, environment, metrics));
         this.loop = shards.loopOf(PartitionId.METADATA);
         this.metadata = new MetadataFollower(loop);
         this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);

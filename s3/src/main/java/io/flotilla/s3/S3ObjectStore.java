@@ -64,13 +64,14 @@ final class S3ObjectStore implements ObjectStore {
     public ByteBuffer get(String key, long position, int length) throws ObjectStoreException {
         String range = "bytes=" + position + "-" + (position + Math.max(1, length) - 1);
         try {
-            return client.getObject(request -> request.bucket(bucket).key(root + key).range(range), (response, body) -> {
-                if (position > 0 && response.contentRange() == null) {
-                    throw SdkClientException.create("The store ignores the Range header");
-                }
-                long sent = Objects.requireNonNullElse(response.contentLength(), (long) length);
-                return read(body, (int) Math.min(length, sent));
-            });
+            return client.getObject(
+                    request -> request.bucket(bucket).key(root + key).range(range), (response, body) -> {
+                        if (position > 0 && response.contentRange() == null) {
+                            throw SdkClientException.create("The store ignores the Range header");
+                        }
+                        long sent = Objects.requireNonNullElse(response.contentLength(), (long) length);
+                        return read(body, (int) Math.min(length, sent));
+                    });
         } catch (SdkException | UncheckedIOException e) {
             if (e instanceof S3Exception answer && answer.statusCode() == RANGE_NOT_SATISFIABLE) {
                 return ByteBuffer.allocate(0);

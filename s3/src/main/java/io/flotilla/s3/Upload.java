@@ -42,8 +42,10 @@ final class Upload {
         long partBytes = partBytes(length, preferredPartBytes);
         if (length <= partBytes) {
             client.putObject(
-                    request ->
-                            request.bucket(bucket).key(key).checksumAlgorithm(checksum).overrideConfiguration(timeFor(length)),
+                    request -> request.bucket(bucket)
+                            .key(key)
+                            .checksumAlgorithm(checksum)
+                            .overrideConfiguration(timeFor(length)),
                     content.part(0, length));
         } else {
             sendInParts(content, partBytes);
@@ -57,7 +59,8 @@ final class Upload {
         try {
             List<CompletedPart> parts = new ArrayList<>();
             for (long start = 0; start < content.length(); start += partBytes) {
-                parts.add(sendPart(id, parts.size() + 1, content, start, Math.min(partBytes, content.length() - start)));
+                parts.add(
+                        sendPart(id, parts.size() + 1, content, start, Math.min(partBytes, content.length() - start)));
             }
             client.completeMultipartUpload(request ->
                     request.bucket(bucket).key(key).uploadId(id).multipartUpload(upload -> upload.parts(parts)));

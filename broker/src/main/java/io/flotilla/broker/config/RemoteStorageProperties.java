@@ -39,9 +39,27 @@ public final class RemoteStorageProperties {
     public static final Property<Boolean> CHECKSUMS = Property.bool("remote.storage.s3.checksums.enable")
             .byDefault("true")
             .doc("Whether uploads carry a CRC that the store verifies. Set `false` for a store that refuses"
-                    + " `x-amz-checksum` headers; requests then carry Content-MD5. Reads are always checked.");
+                    + " `x-amz-checksum` headers. Reads are always checked.");
 
-    static final List<Property<?>> ALL = List.of(ENABLE, URL, ENDPOINT, REGION, PATH_STYLE, CHECKSUMS);
+    public static final Property<Integer> READER_THREADS = Property.integer("remote.log.reader.threads")
+            .range(1, 1_000)
+            .byDefault("10")
+            .doc("Threads that download from the object store.");
+
+    public static final Property<Long> READ_BUFFER_BYTES = Property.longInteger("remote.storage.read.buffer.bytes")
+            .range(1 << 10, Long.MAX_VALUE)
+            .byDefault("67108864")
+            .doc("Heap for downloaded records. A partition that is being read takes 2 MB, or up to 18 MB with"
+                    + " read-ahead; when the buffer is full, partitions take turns.");
+
+    public static final Property<Integer> READ_TIMEOUT_MS = Property.integer("remote.storage.read.timeout.ms")
+            .range(1, Integer.MAX_VALUE)
+            .byDefault("10000")
+            .doc("How long a download may take before its readers get the retriable KAFKA_STORAGE_ERROR. Other"
+                    + " partitions of a fetch never wait for it.");
+
+    static final List<Property<?>> ALL = List.of(
+            ENABLE, URL, ENDPOINT, REGION, PATH_STYLE, CHECKSUMS, READER_THREADS, READ_BUFFER_BYTES, READ_TIMEOUT_MS);
 
     private RemoteStorageProperties() {}
 

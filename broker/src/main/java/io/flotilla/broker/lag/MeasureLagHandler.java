@@ -8,6 +8,7 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MeasureLagRequest;
@@ -68,6 +69,14 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
         long start = Math.max(offset, replica.logStartOffset());
         if (readsLeft == 0 || start >= replica.highWatermark()) {
             return CompletableFuture.completedFuture(RecordBatch.NO_TIMESTAMP);
+        }
+        if (start < replica.log().localStartOffset()) {
+            // Too recent by at most one object's time span, but a scrape neither pays nor waits for the store.
+            return CompletableFuture.completedFuture(replica.log()
+                    .manifest()
+                    .find(start)
+                    .map(RemoteObject::maxTimestamp)
+                    .orElse(RecordBatch.NO_TIMESTAMP));
         }
         return replica.readCommitted(start, READ_BYTES).thenCompose(batches -> {
             try {

@@ -17,6 +17,7 @@ import io.flotilla.log.model.LogFailedException;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.producer.Transactions;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.raft.core.MembersNews;
@@ -53,6 +54,7 @@ public final class Replica extends ReplicaView {
     private final TransactionChecks transactions;
     private final Appender appender;
     private final ReplicaWrites writes;
+    private final ReplicaReads records;
     private final RecordDeletion deletion;
     private final ServingRules rules;
     private final MinInSync minInSync;
@@ -92,6 +94,7 @@ public final class Replica extends ReplicaView {
         this.appender = new Appender(this, shard, log, backlog, transactions, rules);
         this.deletion = new RecordDeletion(this, log, appender, shard.clock());
         this.rules = rules;
+        this.records = new ReplicaReads(name, log, shard);
         this.minInSync = new MinInSync(this, shard);
         this.writes = new ReplicaWrites(this, shard.clock(), backlog, transactions, appender, minInSync);
         this.forcedSyncs = new ForcedSyncs(log, shard.loop());
@@ -250,17 +253,28 @@ public final class Replica extends ReplicaView {
 
     /**
      * Reads committed batches from the one that holds {@code offset} on, to be sent to a consumer: the bytes may stay in a file
-     * ({@link io.flotilla.log.fs.FileBytes}). Completes on the loop, at once when they are in memory.
+     * ({@link io.flotilla.log.fs.FileBytes}). Completes on the loop, at once when they are in memory. It never waits
+     * for the object store: below the local start the result is {@code Tiered}, {@code Downloading} or {@code StoreUnavailable}.
      *
      * @param atLeastOne return the first batch even if it is larger than {@code maxBytes}
      */
     public CompletableFuture<ReadResult> read(long offset, int maxBytes, boolean atLeastOne) {
-        return log.fetchToSend(offset, readable(), maxBytes, atLeastOne);
+        return records.readToSend(offset, readable(), maxBytes, atLeastOne);
     }
 
     /** Reads like {@link #read}, up to the last stable offset. */
     public CompletableFuture<ReadResult> readStable(long offset, int maxBytes, boolean atLeastOne) {
-        return log.fetchToSend(offset, lastStableOffset, maxBytes, atLeastOne);
+        return records.readToSend(offset, lastStableOffset, maxBytes, atLeastOne);
+    }
+
+    /** Like {@link PartitionLog#findByTimestamp}, tiered records included. Fails on any thread if the object store does. */
+    public CompletableFuture<RecordPosition> findByTimestamp(long timestamp, long limitOffset) {
+        return records.findByTimestamp(timestamp, limitOffset);
+    }
+
+    /** Like {@link PartitionLog#findMaxTimestamp}, tiered records included. */
+    public CompletableFuture<RecordPosition> findMaxTimestamp(long limitOffset) {
+        return records.findMaxTimestamp(limitOffset);
     }
 
     private long readable() {
@@ -290,9 +304,12 @@ public final class Replica extends ReplicaView {
 
     @Override
     public CompletableFuture<ByteBuf> readCommitted(long offset, int maxBytes) {
-        return log.fetch(offset, readable(), maxBytes, true).thenApply(result -> {
+        return records.readCopy(offset, readable(), maxBytes).thenApply(result -> {
             if (result instanceof ReadResult.Batches batches) {
                 return batches.bytes();
+            }
+            if (result instanceof ReadResult.Tiered tiered) {
+                return tiered.bytes();
             }
             if (result instanceof ReadResult.Damaged damaged) {
                 damaged(damaged.damage());

@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.Outbox;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The replicas of one event loop: their groups' host, and the loop's share of passing time. */
 public final class Shard {
@@ -38,6 +40,7 @@ public final class Shard {
     private final Clock clock;
     private final ByteBufAllocator allocator;
     private final ReplicaMetrics metrics;
+    private final @Nullable RemoteReads remoteReads;
     private final GroupHost host;
     private final LeaderSink leaders;
     private final LogThrottle logThrottle;
@@ -78,16 +81,24 @@ public final class Shard {
             LeaderSink leaders,
             long mostProducers,
             ReplicaMetrics metrics,
+            @Nullable RemoteReads remoteReads,
             IntConsumer lost) {
         this.loop = loop;
         this.clock = clock;
         this.allocator = allocator;
         this.metrics = metrics;
+        this.remoteReads = remoteReads;
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
         this.producerLimit = new ProducerLimit(mostProducers, logThrottle);
         this.host =
                 new GroupHost(nodeId, new Outbox(transport, loop, allocator, lost), loop, allocator, clock::nanoTime);
+    }
+
+    /** Null unless tiered storage is on. */
+    @Nullable
+    RemoteReads remoteReads() {
+        return remoteReads;
     }
 
     void start() {

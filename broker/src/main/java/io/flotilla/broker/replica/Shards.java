@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.GroupId;
 import io.flotilla.raft.host.LearnerThrottle;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +71,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
      * @param heartbeatMs time between heartbeats
      * @param timeoutMs a broker that acknowledges nothing for this long counts as dead
      * @param leaders learns who leads what, here and elsewhere
+     * @param remoteReads null unless tiered storage is on
      */
     public Shards(
             int nodeId,
@@ -80,7 +83,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
             ByteBufAllocator allocator,
             Peers peers,
             Leaders leaders,
-            ReplicaMetrics metrics) {
+            ReplicaMetrics metrics,
+            @Nullable RemoteReads remoteReads) {
         this.metrics = metrics;
         this.nodeId = nodeId;
         this.clock = clock;
@@ -104,6 +108,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     announcer,
                     mostProducers,
                     metrics,
+                    remoteReads,
                     this::framesLost));
         }
     }

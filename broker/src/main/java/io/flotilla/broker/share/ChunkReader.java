@@ -105,6 +105,14 @@ final class ChunkReader {
 
     /** Runs in the turn that completes the read, so no compaction comes between the records and their aborted transactions. */
     private CompletionStage<Outcome> index(long offset, ReadResult result) {
+        if (result instanceof ReadResult.Tiered tiered && tiered.bytes().isReadable()) {
+            Chunk read = Chunk.of(offset, tiered.bytes(), readCommitted ? tiered.aborted() : List.of());
+            return CompletableFuture.completedFuture(new Outcome(read, true, ErrorCode.NONE));
+        }
+        if (result instanceof ReadResult.Downloading downloading) {
+            // A wait like that for new records, so that the members' other partitions go on.
+            downloading.done().whenCompleteAsync((done, thrown) -> resume(), replica.loop());
+        }
         if (!(result instanceof ReadResult.Batches batches) || !batches.bytes().isReadable()) {
             return CompletableFuture.completedFuture(new Outcome(null, false, errorOf(result)));
         }
@@ -128,7 +136,9 @@ final class ChunkReader {
             return replica.loss() == null ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE;
         }
         // Otherwise retention overtook the read or the replica closed, and the next attempt finds that out.
-        return result instanceof ReadResult.Unavailable ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE;
+        return result instanceof ReadResult.Unavailable || result instanceof ReadResult.StoreUnavailable
+                ? ErrorCode.KAFKA_STORAGE_ERROR
+                : ErrorCode.NONE;
     }
 
     private void take(Outcome outcome) {
@@ -155,7 +165,11 @@ final class ChunkReader {
             drop();
         }
         usedSinceTick = false;
-        if (failure != null) {
+        resume();
+    }
+
+    private void resume() {
+        if (failure != null && !closed) {
             failure = null;
             onRead.run();
         }

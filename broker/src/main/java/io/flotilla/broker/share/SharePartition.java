@@ -100,8 +100,7 @@ final class SharePartition {
         ShareStart start = services.configs().apply(key.groupId()).start();
         long end = replica.highWatermark();
         if (start instanceof ShareStart.ByDuration duration) {
-            return replica.log()
-                    .findByTimestamp(Math.max(0, services.clock().millis() - duration.ageMs()), end)
+            return replica.findByTimestamp(Math.max(0, services.clock().millis() - duration.ageMs()), end)
                     .thenApply(found -> found.offset() < 0 ? end : found.offset());
         }
         return CompletableFuture.completedFuture(start instanceof ShareStart.Earliest ? replica.logStartOffset() : end);

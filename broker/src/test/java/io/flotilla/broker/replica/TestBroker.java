@@ -223,7 +223,8 @@ public final class TestBroker {
                 memory,
                 peers,
                 leaders,
-                new ReplicaMetrics(metrics));
+                new ReplicaMetrics(metrics),
+                null);
         peers.listen(shards);
         copies = new PeerCopies(id, peers, () -> List.of(1, 2, 3), metrics.damageFound, metrics.damageRepaired);
         ReplicaOpener opener = new ReplicaOpener(id, 0, shards, environment, assignments, copies, rules);

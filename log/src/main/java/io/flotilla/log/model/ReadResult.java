@@ -1,6 +1,9 @@
 package io.flotilla.log.model;
 
+import io.flotilla.log.index.AbortedTransaction;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Outcome of a read. */
 public sealed interface ReadResult {
@@ -14,6 +17,21 @@ public sealed interface ReadResult {
      * @param full the same read will never return more: the next batch exceeds its limit, or stands in another file
      */
     record Batches(ByteBuf bytes, long firstIndex, long lastIndex, boolean full) implements ReadResult {}
+
+    /**
+     * Whole batches from the object store.
+     *
+     * @param bytes the batches, end to end; possibly none. The receiver releases it
+     * @param aborted the aborted transactions that overlap them, by first offset. The local log may have forgotten these
+     * @param nextOffset the offset after the last batch that was taken or skipped
+     */
+    record Tiered(ByteBuf bytes, List<AbortedTransaction> aborted, long nextOffset) implements ReadResult {}
+
+    /** The batches are on their way from the object store. Read again when {@code done} completes or fails, which it does on any thread. */
+    record Downloading(CompletableFuture<Void> done) implements ReadResult {}
+
+    /** The object store is slow or away, or what it returned fails its checksum. To be tried again. */
+    record StoreUnavailable() implements ReadResult {}
 
     /** The start lies before the log's start or after its end. */
     record OutOfRange() implements ReadResult {}

@@ -94,8 +94,35 @@ public final class TimeSearch {
         return best[0];
     }
 
+    /** Like {@link #first}, among checked batches in memory. */
+    public static RecordPosition firstAmong(ByteBuf batches, long fromOffset, long limitOffset, long timestamp) {
+        Scope scope = new Scope(List.of(), List.of(), fromOffset, limitOffset);
+        BatchCursor cursor = new BatchCursor().wrap(batches);
+        RecordPosition found = RecordPosition.NONE;
+        while (found.offset() < 0 && cursor.next() == BatchCursor.Step.BATCH) {
+            if (isInScope(cursor.batch(), scope) && cursor.batch().maxTimestamp() >= timestamp) {
+                found = firstIn(cursor.batch(), scope, timestamp);
+            }
+        }
+        return found;
+    }
+
+    /** Like {@link #max}, among checked batches in memory and the best record so far. */
+    public static RecordPosition maxAmong(ByteBuf batches, long fromOffset, long limitOffset, RecordPosition soFar) {
+        Scope scope = new Scope(List.of(), List.of(), fromOffset, limitOffset);
+        BatchCursor cursor = new BatchCursor().wrap(batches);
+        RecordPosition best = soFar;
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            RecordBatch batch = cursor.batch();
+            if (isInScope(batch, scope) && isBetter(batch.baseOffset(), batch.maxTimestamp(), best)) {
+                best = maxIn(batch, scope, best);
+            }
+        }
+        return best;
+    }
+
     /** Whether a record is later than the best one so far, or as late and before it. */
-    private static boolean isBetter(long offset, long timestamp, RecordPosition best) {
+    public static boolean isBetter(long offset, long timestamp, RecordPosition best) {
         return timestamp > best.timestamp() || timestamp == best.timestamp() && offset < best.offset();
     }
 

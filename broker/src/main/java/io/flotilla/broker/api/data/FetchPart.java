@@ -6,6 +6,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.quorum.NodeSet;
@@ -52,6 +53,13 @@ final class FetchPart {
     private boolean full;
     /** Made for the first wait and used for each; touched on the replica's loop only. */
     private Waiters.Wait wait;
+
+    /** What the last read waits for, or null. */
+    private CompletableFuture<Void> download;
+    /** The download that will wake the fetch; touched on the replica's loop only. */
+    private CompletableFuture<Void> awaitedDownload;
+    /** The object store has failed a read. The consumer hears of it only when the fetch ends, so that it does not retry in a tight loop. */
+    private boolean storeFailed;
 
     private FetchResponse.EpochEndOffset diverging;
     private int readFrom = NearestReplica.LEADER;
@@ -230,11 +238,17 @@ final class FetchPart {
     private ReadResult findAborted(Replica replica, ReadResult result) {
         if (result instanceof ReadResult.Batches batches && batches.bytes().isReadable()) {
             PartitionLog log = replica.log();
-            aborted = log.abortedTransactions(offset(), log.offsetAfter(batches.lastIndex())).stream()
-                    .map(range -> new FetchResponse.AbortedTransaction(range.producerId(), range.firstOffset()))
-                    .toList();
+            aborted = toWire(log.abortedTransactions(offset(), log.offsetAfter(batches.lastIndex())));
+        } else if (result instanceof ReadResult.Tiered tiered) {
+            aborted = toWire(tiered.aborted());
         }
         return result;
+    }
+
+    private static List<FetchResponse.AbortedTransaction> toWire(List<AbortedTransaction> ranges) {
+        return ranges.stream()
+                .map(range -> new FetchResponse.AbortedTransaction(range.producerId(), range.firstOffset()))
+                .toList();
     }
 
     private static CompletableFuture<ReadResult> nothing() {
@@ -251,7 +265,16 @@ final class FetchPart {
             full = batches.full();
             return isLoneEmptyBatch() ? 0 : records.readableBytes();
         }
-        if (result instanceof ReadResult.OutOfRange) {
+        if (result instanceof ReadResult.Tiered tiered) {
+            records = tiered.bytes();
+            full = true;
+            return isLoneEmptyBatch() ? 0 : records.readableBytes();
+        }
+        if (result instanceof ReadResult.Downloading downloading) {
+            download = downloading.done();
+        } else if (result instanceof ReadResult.StoreUnavailable) {
+            storeFailed = true;
+        } else if (result instanceof ReadResult.OutOfRange) {
             error = ErrorCode.OFFSET_OUT_OF_RANGE;
         } else if (result instanceof ReadResult.Damaged damaged) {
             // Clients ask again until it is repaired. What nobody can repair their users are to hear of.
@@ -305,6 +328,11 @@ final class FetchPart {
                 }
             };
         }
+        CompletableFuture<Void> pending = download;
+        if (pending != null && !pending.equals(awaitedDownload)) {
+            awaitedDownload = pending;
+            pending.whenComplete((done, failure) -> loop.execute(wake));
+        }
         Replica replica = found.replica();
         // A partition that had some, though too few, records is waited on past what was seen of it.
         long next = Math.max(offset(), readableEnd);
@@ -326,6 +354,9 @@ final class FetchPart {
 
     /** The answer in a version of the response. */
     FetchResponse.Partition answer(Partitions partitions, short version) {
+        if (storeFailed && !isUrgent() && !records.isReadable()) {
+            error = ErrorCode.KAFKA_STORAGE_ERROR;
+        }
         if (error == ErrorCode.OFFSET_NOT_AVAILABLE && version < FIRST_VERSION_WITH_OFFSET_NOT_AVAILABLE
                 || error == ErrorCode.KAFKA_STORAGE_ERROR && version < FIRST_VERSION_WITH_STORAGE_ERROR) {
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;

@@ -11,6 +11,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.RecordPosition;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListOffsetsRequest;
@@ -19,20 +20,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * ListOffsets (2), versions 1 to 11: offsets by time, exact to the record, or by what they mean. Only a leader that has
  * committed in its term answers: before that its high watermark may lie below what the leader before it has told (KIP-207). And
  * only once a quorum has confirmed that it leads (ReadIndex), so that no answer is older than the question.
  *
- * <p>The log ends at the last stable offset for {@code read_committed}, else at the high watermark. Nothing is
- * tiered, so the earliest local offset is the earliest there is, and there is no latest tiered one.
+ * <p>The log ends at the last stable offset for {@code read_committed}, else at the high watermark.
  */
 public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, ListOffsetsResponse> {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
     private static final long MAX_TIMESTAMP = -3;
     private static final long EARLIEST_LOCAL = -4;
+    private static final long LATEST_TIERED = -5;
 
     /**
      * First versions to know the special timestamps -1 (latest), -2 (earliest), -3 (largest timestamp, KIP-734), -4 (earliest
@@ -121,29 +123,48 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
     }
 
     private static ErrorCode reported(Replica replica, Throwable failure) {
-        if (failure instanceof DamagedLogException damaged) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof DamagedLogException damaged) {
             replica.damaged(damaged.damage());
         }
         return ErrorCode.KAFKA_STORAGE_ERROR;
     }
 
     private static CompletableFuture<RecordPosition> find(Replica replica, long timestamp, long end) {
-        PartitionLog log = replica.log();
         if (timestamp >= 0) {
-            return log.findByTimestamp(timestamp, end);
+            return replica.findByTimestamp(timestamp, end);
+        } else if (timestamp == MAX_TIMESTAMP) {
+            return replica.findMaxTimestamp(end);
+        } else if (timestamp == LATEST) {
+            return CompletableFuture.completedFuture(new RecordPosition(end, -1, replica.term()));
         }
-        if (timestamp == MAX_TIMESTAMP) {
-            return log.findMaxTimestamp(end);
+        long offset = boundary(replica, timestamp);
+        return CompletableFuture.completedFuture(
+                offset < 0 ? RecordPosition.NONE : new RecordPosition(offset, -1, epochAt(replica, offset)));
+    }
+
+    /** Where the log, its local part or its tiered part starts or ends; -1 if it has no such part. */
+    private static long boundary(Replica replica, long timestamp) {
+        PartitionLog log = replica.log();
+        Manifest manifest = log.manifest();
+        if (timestamp == EARLIEST) {
+            return log.logStartOffset();
+        } else if (timestamp == EARLIEST_LOCAL) {
+            return log.localStartOffset();
+        } else if (manifest.isEmpty() && !replica.config().tiering().uploads()) {
+            return -1;
+        } else if (timestamp == LATEST_TIERED) {
+            return manifest.isEmpty() ? -1 : manifest.endOffset() - 1;
         }
-        RecordPosition position = RecordPosition.NONE;
-        if (timestamp == LATEST) {
-            position = new RecordPosition(end, -1, replica.term());
-        } else if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
-            long start = log.logStartOffset();
-            position = new RecordPosition(
-                    start, -1, start < replica.highWatermark() ? log.termAt(log.indexOf(start)) : replica.term());
+        return Math.max(manifest.endOffset(), log.logStartOffset());
+    }
+
+    private static int epochAt(Replica replica, long offset) {
+        PartitionLog log = replica.log();
+        if (offset < log.localStartOffset()) {
+            return log.manifest().epochAt(offset);
         }
-        return CompletableFuture.completedFuture(position);
+        return offset < replica.highWatermark() ? log.termAt(log.indexOf(offset)) : replica.term();
     }
 
     private static boolean isKnown(long timestamp, short version) {

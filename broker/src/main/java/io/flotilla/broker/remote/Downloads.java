@@ -1,0 +1,144 @@
+package io.flotilla.broker.remote;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.ObjectStoreException.Kind;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs calls to the store on the reader threads. Readers that want the same thing share one download, which fails for them at the
+ * timeout. It is not repeated while its call still runs, nor for a moment after it has failed. Thread-safe.
+ */
+final class Downloads {
+    private static final Logger LOG = LoggerFactory.getLogger(Downloads.class);
+
+    private static final int MAX_PENDING = 1_000;
+    private static final long RETRY_MS = 1_000;
+
+    /** Work that blocks on the store. */
+    interface Call<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs a download's calls. */
+    interface Caller {
+        /** Completes on the loop. Fails without making the call if the download has timed out by its turn. */
+        <T> CompletableFuture<T> call(Call<T> call);
+    }
+
+    private final Map<Object, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
+    private final Executor threads;
+    private final EventLoop loop;
+    private final long timeoutMs;
+    private final RemoteReadMetrics metrics;
+    private final LogThrottle logThrottle;
+
+    Downloads(Executor threads, EventLoop loop, long timeoutMs, RemoteReadMetrics metrics, LogThrottle logThrottle) {
+        this.threads = threads;
+        this.loop = loop;
+        this.timeoutMs = timeoutMs;
+        this.metrics = metrics;
+        this.logThrottle = logThrottle;
+    }
+
+    int pending() {
+        return pending.size();
+    }
+
+    /**
+     * Starts a download unless one with an equal key is pending.
+     *
+     * @param work runs on the loop, and completes there
+     * @return completes on the loop; has already failed if the last attempt has just done so
+     */
+    CompletableFuture<Void> start(Object key, Function<Caller, CompletableFuture<?>> work) {
+        if (pending.size() >= MAX_PENDING && !pending.containsKey(key)) {
+            return CompletableFuture.failedFuture(unavailable(MAX_PENDING + " downloads are pending"));
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = pending.putIfAbsent(key, done);
+        if (earlier != null) {
+            return earlier;
+        } else if (loop.inEventLoop()) {
+            run(key, work, done);
+        } else {
+            loop.execute(() -> run(key, work, done));
+        }
+        return done;
+    }
+
+    private void run(Object key, Function<Caller, CompletableFuture<?>> work, CompletableFuture<Void> done) {
+        EventLoop.Timer timeout =
+                loop.schedule(() -> fail(done, unavailable("No answer within " + timeoutMs + " ms")), timeoutMs);
+        work.apply(new Calls(done)).whenComplete((result, failure) -> {
+            timeout.cancel();
+            if (failure == null) {
+                pending.remove(key);
+                done.complete(null);
+            } else {
+                loop.schedule(() -> pending.remove(key), RETRY_MS);
+                fail(
+                        done,
+                        failure instanceof CompletionException && failure.getCause() != null
+                                ? failure.getCause()
+                                : failure);
+            }
+        });
+    }
+
+    private void fail(CompletableFuture<Void> done, Throwable cause) {
+        if (done.isDone()) {
+            return;
+        }
+        metrics.errors().increment();
+        if (cause instanceof CorruptObjectException) {
+            metrics.corrupt().increment();
+            logThrottle.log(LOG.atError(), "{}. Its records are not served", cause.getMessage());
+        } else {
+            logThrottle.log(
+                    cause instanceof IOException ? LOG.atWarn() : LOG.atWarn().setCause(cause),
+                    "Failed to read from the object store; consumers of tiered records will retry. {}",
+                    cause.getMessage());
+        }
+        done.completeExceptionally(cause);
+    }
+
+    private static ObjectStoreException unavailable(String message) {
+        return new ObjectStoreException(Kind.UNAVAILABLE, message);
+    }
+
+    private final class Calls implements Caller {
+        private final CompletableFuture<Void> download;
+
+        Calls(CompletableFuture<Void> download) {
+            this.download = download;
+        }
+
+        @Override
+        public <T> CompletableFuture<T> call(Call<T> call) {
+            CompletableFuture<T> result = new CompletableFuture<>();
+            threads.execute(() -> {
+                try {
+                    if (download.isDone()) {
+                        throw unavailable("Timed out in the queue");
+                    }
+                    T value = call.run();
+                    loop.execute(() -> result.complete(value));
+                } catch (IOException | RuntimeException e) {
+                    loop.execute(() -> result.completeExceptionally(e));
+                }
+            });
+            return result;
+        }
+    }
+}

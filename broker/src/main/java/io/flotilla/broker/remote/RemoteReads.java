@@ -1,0 +1,183 @@
+package io.flotilla.broker.remote;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.RemoteStorageProperties;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.RecordPosition;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.ObjectIndex;
+import io.flotilla.log.remote.format.ObjectReader;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A broker's reads from the object store. Thread-safe; no method blocks. */
+public final class RemoteReads {
+    /** Large enough that a request costs little beside its bytes. */
+    private static final int MAX_CHUNK_BYTES = 2 << 20;
+
+    private static final int MIN_CHUNKS_IN_BUFFER = 16;
+
+    /** In chunks. Read-ahead starts with one and doubles while a reader goes on, so a single fetch downloads little. */
+    private static final int MAX_READ_AHEAD = 8;
+
+    private static final long INDEX_CACHE_BYTES = 16 << 20;
+
+    private final EventLoop loop;
+    private final ByteBufAllocator allocator;
+    private final RemoteReadMetrics metrics;
+    private final ObjectReader reader;
+    private final ObjectIndexes indexes;
+    private final ChunkBuffer buffer;
+    private final Downloads downloads;
+    private final RemoteTimeSearch search;
+    private final int chunkBytes;
+    private final int threads;
+
+    private RemoteReads(ObjectStore store, BrokerConfig config, Environment environment, RemoteReadMetrics metrics) {
+        Scheduler scheduler = environment.scheduler();
+        long bufferBytes = config.get(RemoteStorageProperties.READ_BUFFER_BYTES);
+        this.loop = scheduler.loop(scheduler.loops() - 1);
+        this.allocator = environment.allocator();
+        this.metrics = metrics;
+        this.threads = config.get(RemoteStorageProperties.READER_THREADS);
+        this.chunkBytes = (int) Math.min(MAX_CHUNK_BYTES, bufferBytes / MIN_CHUNKS_IN_BUFFER);
+        this.reader = new ObjectReader(store);
+        this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
+        this.buffer = new ChunkBuffer(bufferBytes, loop, environment.clock());
+        this.downloads = new Downloads(
+                scheduler.pool("remote-read", threads),
+                loop,
+                config.get(RemoteStorageProperties.READ_TIMEOUT_MS),
+                metrics,
+                new LogThrottle(environment.clock()));
+        this.search = new RemoteTimeSearch(reader, indexes, metrics.downloadedBytes());
+        metrics.pending().follow(downloads::pending);
+        metrics.bufferBytes().follow(buffer::usedBytes);
+    }
+
+    /** Returns null if the broker has no object store. It has the metrics in any case. */
+    public static @Nullable RemoteReads of(BrokerConfig config, Environment environment, Metrics metrics) {
+        RemoteReadMetrics registered = RemoteReadMetrics.in(metrics);
+        ObjectStore store = environment.objectStore();
+        return store == null ? null : new RemoteReads(store, config, environment, registered);
+    }
+
+    /**
+     * Reads batches as a consumer gets them, from the one that holds the range's first offset, as far as they are in memory.
+     *
+     * @param limitOffset where the reader's view of the log ends; not below the range's end
+     * @param atLeastOne return the first batch even if it is larger than {@code maxBytes}
+     * @return {@code Tiered}, {@code Downloading} or {@code StoreUnavailable}
+     */
+    public ReadResult read(RemoteRange range, long limitOffset, int maxBytes, boolean atLeastOne) {
+        RemoteSelection selection = new RemoteSelection(range.fromOffset(), limitOffset, maxBytes, atLeastOne);
+        while (!selection.isFull() && selection.nextOffset() < range.toOffset()) {
+            RemoteObject object = range.manifest().find(selection.nextOffset()).orElse(null);
+            if (object == null) {
+                return new ReadResult.StoreUnavailable();
+            }
+            ObjectIndex index = indexes.getIfPresent(object);
+            Chunk chunk = index == null ? null : Chunk.at(object, index, selection.nextOffset(), chunkBytes);
+            ChunkBuffer.Entry entry = chunk == null ? null : buffer.get(chunk);
+            if (index != null && chunk != null && entry != null) {
+                selection.take(chunk, entry.bytes(), index);
+                boolean passed = selection.nextOffset() >= Math.min(chunk.endOffset(), range.toOffset());
+                loop.execute(() -> {
+                    buffer.used(chunk, passed);
+                    readAhead(
+                            new RemoteRange(range.manifest(), chunk.endOffset(), range.toOffset()), entry.readAhead());
+                });
+            } else if (selection.nextOffset() > range.fromOffset()) {
+                break;
+            } else {
+                CompletableFuture<Void> download = chunk == null ? downloadIndex(object) : download(chunk, 1);
+                return download.isCompletedExceptionally()
+                        ? new ReadResult.StoreUnavailable()
+                        : new ReadResult.Downloading(download);
+            }
+        }
+        metrics.servedBytes().add(selection.bytes());
+        return selection.toResult(allocator);
+    }
+
+    /** Downloads the first chunks of a range while threads and memory are idle. A missing index counts as a chunk. */
+    private void readAhead(RemoteRange range, int chunks) {
+        List<RemoteObject> objects = range.objects();
+        long offset = range.fromOffset();
+        int number = 0;
+        for (int left = chunks; left > 0 && number < objects.size() && downloads.pending() < threads; left--) {
+            RemoteObject object = objects.get(number);
+            ObjectIndex index = indexes.getIfPresent(object);
+            if (index == null) {
+                var unused = downloadIndex(object);
+                offset = object.endOffset();
+            } else {
+                Chunk chunk = Chunk.at(object, index, offset, chunkBytes);
+                if (buffer.get(chunk) == null && buffer.hasRoomToReadAhead(chunk)) {
+                    var unused = download(chunk, Math.min(MAX_READ_AHEAD, 2 * chunks));
+                }
+                offset = chunk.endOffset();
+            }
+            if (offset >= Math.min(object.endOffset(), range.toOffset())) {
+                number++;
+            }
+        }
+    }
+
+    private CompletableFuture<Void> downloadIndex(RemoteObject object) {
+        return downloads.start(object, store -> store.call(() -> indexes.get(object)));
+    }
+
+    private CompletableFuture<Void> download(Chunk chunk, int readAhead) {
+        return downloads.start(chunk, store -> {
+            if (buffer.get(chunk) != null) {
+                // Another download of it ended after the reader had looked.
+                return CompletableFuture.completedFuture(null);
+            }
+            return buffer.reserve(chunk)
+                    .thenCompose(reserved -> store.call(() -> reader.blocks(chunk.object(), chunk.blocks())))
+                    .whenComplete((bytes, failure) -> {
+                        if (failure == null) {
+                            metrics.downloadedBytes().add(chunk.bytes());
+                            buffer.put(chunk, new ChunkBuffer.Entry(bytes, readAhead));
+                        } else {
+                            buffer.cancel(chunk);
+                        }
+                    });
+        });
+    }
+
+    /** Finds the range's first record with this timestamp or a later one. Completes on any thread; fails if the store does. */
+    public CompletableFuture<RecordPosition> findByTimestamp(RemoteRange range, long timestamp) {
+        return needsStore(range, timestamp)
+                ? search(() -> search.first(range, timestamp))
+                : CompletableFuture.completedFuture(RecordPosition.NONE);
+    }
+
+    /** Finds the first record with the largest timestamp, among the range and a local one. Completes like {@link #findByTimestamp}. */
+    public CompletableFuture<RecordPosition> findMaxTimestamp(RemoteRange range, RecordPosition local) {
+        return needsStore(range, local.timestamp())
+                ? search(() -> search.max(range, local))
+                : CompletableFuture.completedFuture(local);
+    }
+
+    /** A search for a recent time must not queue behind downloads from a store that hangs. */
+    private static boolean needsStore(RemoteRange range, long timestamp) {
+        return range.objects().stream().anyMatch(object -> object.maxTimestamp() >= timestamp);
+    }
+
+    private CompletableFuture<RecordPosition> search(Downloads.Call<RecordPosition> call) {
+        CompletableFuture<RecordPosition> found = new CompletableFuture<>();
+        return downloads
+                .start(found, store -> store.call(call).thenAccept(found::complete))
+                .thenCompose(done -> found);
+    }
+}

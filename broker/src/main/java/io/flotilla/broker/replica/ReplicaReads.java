@@ -1,0 +1,131 @@
+package io.flotilla.broker.replica;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.remote.RemoteRange;
+import io.flotilla.broker.remote.RemoteReads;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.RecordPosition;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads a partition's whole log: from the object store below the local start, and from disk above it. Lives on the replica's loop. */
+@NullMarked
+final class ReplicaReads {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReads.class);
+
+    private final String name;
+    private final PartitionLog log;
+    private final Shard shard;
+    private final EventLoop loop;
+
+    ReplicaReads(String name, PartitionLog log, Shard shard) {
+        this.name = name;
+        this.log = log;
+        this.shard = shard;
+        this.loop = shard.loop();
+    }
+
+    /** Reads for a consumer. Does not wait for the object store, so the result may be {@code Downloading}. */
+    CompletableFuture<ReadResult> readToSend(long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
+        return read(
+                offset,
+                limitOffset,
+                maxBytes,
+                atLeastOne,
+                from -> log.fetchToSend(from, limitOffset, maxBytes, atLeastOne));
+    }
+
+    /** Reads at least one batch into memory, and waits for the object store if it must. */
+    CompletableFuture<ReadResult> readCopy(long offset, long limitOffset, int maxBytes) {
+        return read(offset, limitOffset, maxBytes, true, from -> log.fetch(from, limitOffset, maxBytes, true))
+                .thenCompose(result -> result instanceof ReadResult.Downloading downloading
+                        ? downloading.done().thenComposeAsync(done -> readCopy(offset, limitOffset, maxBytes), loop)
+                        : CompletableFuture.completedFuture(result));
+    }
+
+    private CompletableFuture<ReadResult> read(
+            long offset,
+            long limitOffset,
+            int maxBytes,
+            boolean atLeastOne,
+            LongFunction<CompletableFuture<ReadResult>> local) {
+        if (isRemote(offset)) {
+            ReadResult result = readRemote(offset, limitOffset, maxBytes, atLeastOne);
+            return result instanceof ReadResult.Tiered tiered
+                            && !tiered.bytes().isReadable()
+                            && tiered.nextOffset() > offset
+                    ? read(tiered.nextOffset(), limitOffset, maxBytes, atLeastOne, local)
+                    : CompletableFuture.completedFuture(result);
+        }
+        CompletableFuture<ReadResult> read = local.apply(offset);
+        // The segment may be dropped while the read waits for the disk.
+        return read.isDone()
+                ? read
+                : read.thenCompose(result -> result instanceof ReadResult.OutOfRange && isRemote(offset)
+                        ? read(offset, limitOffset, maxBytes, atLeastOne, local)
+                        : CompletableFuture.completedFuture(result));
+    }
+
+    private boolean isRemote(long offset) {
+        return offset < log.localStartOffset() && offset >= log.logStartOffset();
+    }
+
+    private ReadResult readRemote(long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
+        RemoteReads store = store();
+        return store == null
+                ? new ReadResult.StoreUnavailable()
+                : store.read(remoteRange(offset, limitOffset), limitOffset, maxBytes, atLeastOne);
+    }
+
+    CompletableFuture<RecordPosition> findByTimestamp(long timestamp, long limitOffset) {
+        return log.findByTimestamp(timestamp, limitOffset)
+                .thenCompose(local ->
+                        searchBelow(local, limitOffset, (store, range) -> store.findByTimestamp(range, timestamp)));
+    }
+
+    CompletableFuture<RecordPosition> findMaxTimestamp(long limitOffset) {
+        return log.findMaxTimestamp(limitOffset)
+                .thenCompose(local ->
+                        searchBelow(local, limitOffset, (store, range) -> store.findMaxTimestamp(range, local)));
+    }
+
+    /** Runs in the turn that completes the local search, so no offset can slip from the disk to the store between the two. */
+    private CompletableFuture<RecordPosition> searchBelow(
+            RecordPosition local,
+            long limitOffset,
+            BiFunction<RemoteReads, RemoteRange, CompletableFuture<RecordPosition>> search) {
+        if (!isRemote(log.logStartOffset())) {
+            return CompletableFuture.completedFuture(local);
+        }
+        RemoteReads store = store();
+        if (store == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("This broker has no object store"));
+        }
+        return search.apply(store, remoteRange(log.logStartOffset(), limitOffset))
+                .thenApplyAsync(found -> found.offset() < 0 ? local : found, loop);
+    }
+
+    private RemoteRange remoteRange(long fromOffset, long limitOffset) {
+        return new RemoteRange(log.manifest(), fromOffset, Math.min(limitOffset, log.localStartOffset()));
+    }
+
+    private @Nullable RemoteReads store() {
+        RemoteReads store = shard.remoteReads();
+        if (store == null) {
+            shard.logThrottle()
+                    .log(
+                            LOG.atError(),
+                            "{}: records below offset {} are in the object store, and this broker has none. Set"
+                                    + " remote.log.storage.system.enable and remote.storage.url",
+                            name,
+                            log.localStartOffset());
+        }
+        return store;
+    }
+}
