@@ -41,7 +41,7 @@ public final class ObjectStores {
         try {
             return url instanceof StoreUrl.Directory directory
                     ? FileObjectStore.open(
-                            files, directory.path(), new SystemRandom()::newUuid, new SystemClock().millis())
+                            files, directory.path(), new SystemRandom()::newUuid, new SystemClock()::millis)
                     : openBucket((StoreUrl.Bucket) url, config);
         } catch (ObjectStoreException e) {
             throw new ObjectStoreException(e.kind(), URL.name() + "=" + url + ": " + e.getMessage(), e);

@@ -80,7 +80,7 @@ final class Downloads {
     private void run(Object key, Function<Caller, CompletableFuture<?>> work, CompletableFuture<Void> done) {
         EventLoop.Timer timeout =
                 loop.schedule(() -> fail(done, unavailable("No answer within " + timeoutMs + " ms")), timeoutMs);
-        work.apply(new Calls(done)).whenComplete((result, failure) -> {
+        var unused = work.apply(new Calls(done)).whenComplete((result, failure) -> {
             timeout.cancel();
             if (failure == null) {
                 pending.remove(key);

@@ -111,7 +111,7 @@ final class ChunkReader {
         }
         if (result instanceof ReadResult.Downloading downloading) {
             // A wait like that for new records, so that the members' other partitions go on.
-            downloading.done().whenCompleteAsync((done, thrown) -> resume(), replica.loop());
+            Futures.then(downloading.done(), replica.loop(), done -> resume(), thrown -> resume());
         }
         if (!(result instanceof ReadResult.Batches batches) || !batches.bytes().isReadable()) {
             return CompletableFuture.completedFuture(new Outcome(null, false, errorOf(result)));

@@ -25,6 +25,7 @@ import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.remote.TestStore;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
@@ -60,6 +61,9 @@ public final class TestBroker {
 
     /** Takes effect at the next start. */
     Rules rules = Rules.ALL;
+
+    /** Null without tiered storage. Takes effect at the next start. */
+    TestStore objectStore;
 
     /** Where the broker's buffers come from. */
     final ScarceMemory memory = new ScarceMemory();
@@ -224,7 +228,7 @@ public final class TestBroker {
                 peers,
                 leaders,
                 new ReplicaMetrics(metrics),
-                null);
+                objectStore == null ? null : objectStore.reads(1 << 20, metrics));
         peers.listen(shards);
         copies = new PeerCopies(id, peers, () -> List.of(1, 2, 3), metrics.damageFound, metrics.damageRepaired);
         ReplicaOpener opener = new ReplicaOpener(id, 0, shards, environment, assignments, copies, rules);

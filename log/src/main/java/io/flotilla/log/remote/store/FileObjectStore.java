@@ -20,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
  * exist. If it does not, a share may be unmounted, so the store is unavailable rather than empty.
  */
 public final class FileObjectStore implements ObjectStore {
-    /** Holds objects while they are written. */
+    /** Ends the name of an object that is being written. Listings leave such files out. */
     private static final String INCOMING = ".incoming";
 
     private static final long ABANDONED_MS = TimeUnit.DAYS.toMillis(1);
@@ -36,24 +37,28 @@ public final class FileObjectStore implements ObjectStore {
     private final FileSystem files;
     private final Path root;
     private final Supplier<UUID> uniqueNames;
+    private final LongSupplier nowMs;
 
-    private FileObjectStore(FileSystem files, Path root, Supplier<UUID> uniqueNames) {
+    private FileObjectStore(FileSystem files, Path root, Supplier<UUID> uniqueNames, LongSupplier nowMs) {
         this.files = files;
         this.root = root;
         this.uniqueNames = uniqueNames;
+        this.nowMs = nowMs;
     }
 
     /**
-     * Opens the store, and removes what crashed writers left a day ago or earlier.
+     * Opens the store.
      *
      * @throws ObjectStoreException if the directory does not exist or is not writable
      */
-    public static FileObjectStore open(FileSystem files, Path root, Supplier<UUID> uniqueNames, long nowMs)
+    public static FileObjectStore open(FileSystem files, Path root, Supplier<UUID> uniqueNames, LongSupplier nowMs)
             throws ObjectStoreException {
-        FileObjectStore store = new FileObjectStore(files, root, uniqueNames);
+        FileObjectStore store = new FileObjectStore(files, root, uniqueNames, nowMs);
         try {
             store.requireRoot();
-            store.removeAbandoned(nowMs);
+            Path probe = root.resolve(uniqueNames.get() + INCOMING);
+            files.open(probe, FileSystem.Access.WRITE).close();
+            files.delete(probe);
             return store;
         } catch (ObjectStoreException e) {
             throw new ObjectStoreException(Kind.REFUSED, e.getMessage() + "; create or mount it", e);
@@ -62,30 +67,15 @@ public final class FileObjectStore implements ObjectStore {
         }
     }
 
-    private void removeAbandoned(long nowMs) throws IOException {
-        Path incoming = root.resolve(INCOMING);
-        files.createDirectories(incoming);
-        for (String name : files.list(incoming)) {
-            try {
-                if (nowMs - files.lastModifiedMs(incoming.resolve(name)) >= ABANDONED_MS) {
-                    files.delete(incoming.resolve(name));
-                }
-            } catch (NoSuchFileException finished) {
-                // Another broker has completed its upload meanwhile.
-            }
-        }
-    }
-
     @Override
     public void put(String key, Content content) throws ObjectStoreException {
         Path file = pathOf(key);
-        Path temporary = root.resolve(INCOMING).resolve(uniqueNames.get().toString());
+        Path temporary = file.resolveSibling(uniqueNames.get() + INCOMING);
         try {
             requireRoot();
-            files.createDirectories(root.resolve(INCOMING));
+            files.createDirectories(file.getParent());
             try {
                 write(temporary, content);
-                files.createDirectories(file.getParent());
                 files.rename(temporary, file);
             } finally {
                 files.delete(temporary);
@@ -142,7 +132,7 @@ public final class FileObjectStore implements ObjectStore {
                     enqueue(paths, path + "/", files.list(root.resolve(path)), prefix, after);
                 } catch (NotDirectoryException | NoSuchFileException notADirectory) {
                     if (path.startsWith(prefix) && path.compareTo(after) > 0) {
-                        addUnlessDeleted(objects, path);
+                        addFile(objects, path);
                     }
                 }
             }
@@ -158,17 +148,22 @@ public final class FileObjectStore implements ObjectStore {
         for (String name : names) {
             String path = parent + name;
             String inside = path + "/";
-            if (!path.equals(INCOMING)
-                    && (path.startsWith(prefix) || prefix.startsWith(inside))
+            if ((path.startsWith(prefix) || prefix.startsWith(inside))
                     && (inside.compareTo(after) > 0 || after.startsWith(inside))) {
                 paths.add(path);
             }
         }
     }
 
-    private void addUnlessDeleted(List<Listed> objects, String key) throws IOException {
-        try (FileHandle file = files.open(root.resolve(key), FileSystem.Access.READ)) {
-            objects.add(new Listed(key, file.size()));
+    /** Also removes what a crashed writer left, which no sweep would see. */
+    private void addFile(List<Listed> objects, String key) throws IOException {
+        Path path = root.resolve(key);
+        try (FileHandle file = files.open(path, FileSystem.Access.READ)) {
+            if (!key.endsWith(INCOMING)) {
+                objects.add(new Listed(key, file.size()));
+            } else if (nowMs.getAsLong() - files.lastModifiedMs(path) >= ABANDONED_MS) {
+                files.delete(path);
+            }
         } catch (NoSuchFileException deleted) {
             // A listing may miss what is deleted while it runs.
         }
