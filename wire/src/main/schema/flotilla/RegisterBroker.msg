@@ -24,7 +24,7 @@ response
   errorCode     int16
   errorMessage  string?    = null
   clusterId     string?    = null
-  brokers       []Broker   1+ tag 0    # the registered ones: the metadata leader may be missing from the caller's controller.quorum.voters
+  brokers       []Broker   1+ tag 0 ignorable   # the registered ones: the metadata leader may be missing from the caller's controller.quorum.voters
     brokerId    int32
     host        string
     port        int32
