@@ -9,6 +9,7 @@ import io.flotilla.broker.config.StorageProperties;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.TopicConfigs;
 import io.flotilla.broker.controller.client.TopicCreator;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.ClusterAssignments;
@@ -226,6 +227,17 @@ final class BrokerParts {
     /** This broker's configuration: its file, under the dynamic settings of the image. */
     ConfigLayers layers(MetadataImage image) {
         return new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
+    }
+
+    /** Returns a gate that refuses requests until a feature has reached this level. */
+    FeatureGate gate(Feature feature, int level) {
+        return new FeatureGate(
+                feature,
+                level,
+                metadata(),
+                config().nodeId(),
+                incarnation(),
+                environment().clock());
     }
 
     /** Makes a handler wait until this broker knows all metadata that was committed when the request arrived. */

@@ -9,7 +9,6 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ShareProperties;
-import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.Feature;
@@ -49,7 +48,7 @@ final class ShareComponent implements Component {
                 new LogThrottle(clock)));
         ShareSessions sessions = new ShareSessions(config.get(ShareProperties.MAX_SESSIONS), partitions::release);
         ShareRequests requests = new ShareRequests(
-                new FeatureGate(Feature.SHARE_GROUPS, parts.metadata(), config.nodeId(), parts.incarnation()),
+                parts.gate(Feature.SHARE_GROUPS, 1),
                 new Partitions(parts.metadata(), parts.leaders(), parts.replicas()),
                 partitions,
                 sessions);

@@ -10,7 +10,6 @@ import io.flotilla.broker.api.sharegroup.ShareGroupHeartbeatHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ShareCoordinatorProperties;
-import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.group.share.ShareRules;
 import io.flotilla.broker.metadata.Feature;
@@ -32,9 +31,7 @@ final class ShareGroupComponent implements Component {
         BrokerConfig config = parts.config();
         this.parts = parts;
         this.offsets = offsets;
-        this.calls = new ShareGroupCalls(
-                groups.coordinators(),
-                new FeatureGate(Feature.SHARE_GROUPS, parts.metadata(), config.nodeId(), parts.incarnation()));
+        this.calls = new ShareGroupCalls(groups.coordinators(), parts.gate(Feature.SHARE_GROUPS, 1));
         ShareRules rules = new ShareRules(
                 new GroupConfigs(config),
                 config.get(ShareCoordinatorProperties.MAX_GROUP_SIZE),

@@ -7,7 +7,6 @@ import io.flotilla.broker.api.group.StreamsTopicCreator;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.GroupProperties;
-import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.group.streams.StreamsGroups;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.GroupConfigs;
@@ -26,9 +25,7 @@ final class StreamsGroupComponent implements Component {
     StreamsGroupComponent(BrokerParts parts, GroupComponent groups) {
         BrokerConfig config = parts.config();
         this.parts = parts;
-        this.calls = new StreamsGroupCalls(
-                groups.coordinators(),
-                new FeatureGate(Feature.STREAMS_GROUPS, parts.metadata(), config.nodeId(), parts.incarnation()));
+        this.calls = new StreamsGroupCalls(groups.coordinators(), parts.gate(Feature.STREAMS_GROUPS, 1));
         GroupConfigs configs = new GroupConfigs(config);
         int maxSize = config.get(GroupProperties.STREAMS_MAX_SIZE);
         Counter rebalances = parts.metrics()

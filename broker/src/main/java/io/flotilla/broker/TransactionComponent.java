@@ -16,16 +16,17 @@ import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.controller.client.ProducerIds;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.topic.BrokerChannel;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.txn.MarkerSender;
 import io.flotilla.broker.txn.TransactionCoordinators;
-import io.flotilla.broker.txn.TransactionGate;
 import io.flotilla.broker.txn.TransactionServices;
 import io.flotilla.broker.txn.TransactionSettings;
 import io.flotilla.broker.txn.TransactionVerifier;
@@ -44,7 +45,7 @@ final class TransactionComponent implements Component {
     private final GroupComponent groups;
     private final InternalTopics internalTopics;
     private final ProducerIds producerIds;
-    private final TransactionGate gate;
+    private final FeatureGate gate;
     private final TransactionCoordinators coordinators;
     private final TransactionVerifier verifier;
     private final VerifiedAppends appends;
@@ -61,7 +62,8 @@ final class TransactionComponent implements Component {
         this.groups = groups;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.producerIds = new ProducerIds(loop, nodeId, parts.controller());
-        this.gate = new TransactionGate(parts.metadata(), nodeId, parts.incarnation(), clock);
+        // A broker of format version 1 cannot read what transactions write.
+        this.gate = parts.gate(Feature.FORMAT, 2);
         TransactionServices services = new TransactionServices(
                 settings,
                 parts.rules().transactions(),

@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.Coordinators;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.LeaderTable;
@@ -31,12 +32,12 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
     public static final String TOPIC = TopicNames.TRANSACTION_STATE;
 
     private final TransactionServices services;
-    private final TransactionGate gate;
+    private final FeatureGate gate;
 
     /** Creates the coordinators; {@code createTopic} requests the topic's creation, is called often and must not block. */
     public TransactionCoordinators(
             TransactionServices services,
-            TransactionGate gate,
+            FeatureGate gate,
             MetadataCache metadata,
             LeaderTable leaders,
             Liveness liveness,
@@ -64,7 +65,7 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
         return new TransactionMachine(partition, term, timers, services);
     }
 
-    /** Also refuses as the {@link TransactionGate} does. */
+    /** Also refuses as the {@link FeatureGate} does. */
     @Override
     public BrokerInfo coordinator(String transactionalId) {
         gate.check();

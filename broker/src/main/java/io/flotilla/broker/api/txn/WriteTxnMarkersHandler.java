@@ -2,12 +2,12 @@ package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.txn.TransactionGate;
 import io.flotilla.broker.txn.TxnPartition;
 import io.flotilla.broker.txn.partition.MarkerWriter;
 import io.flotilla.wire.frame.ApiKey;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> {
-    private final TransactionGate gate;
+    private final FeatureGate gate;
     private final MarkerWriter writer;
 
-    public WriteTxnMarkersHandler(TransactionGate gate, MarkerWriter writer) {
+    public WriteTxnMarkersHandler(FeatureGate gate, MarkerWriter writer) {
         this.gate = gate;
         this.writer = writer;
     }

@@ -93,7 +93,7 @@ abstract class ShareFixture {
                     metrics,
                     new LogThrottle(cluster.loop)));
             return new ShareRequests(
-                    new FeatureGate(Feature.SHARE_GROUPS, new Metadata(), id, 0),
+                    new FeatureGate(Feature.SHARE_GROUPS, 1, new Metadata(), id, 0, cluster.loop),
                     new Partitions(
                             new Metadata(),
                             cluster.broker(id).leaders(),
