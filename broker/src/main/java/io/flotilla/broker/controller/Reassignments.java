@@ -106,6 +106,7 @@ final class Reassignments {
                     ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
                     "No reassignment of %s-%d is in progress".formatted(topic.name(), partition));
         }
+        checkStayingBrokers(topic, partition, now.origin().size());
         put(topic, partition, now, now.origin(), now.origin());
     }
 
@@ -122,6 +123,7 @@ final class Reassignments {
                     "%s-%d has %d replicas; %d would change its replication factor, which the request forbids"
                             .formatted(topic.name(), partition, now.origin().size(), target.size()));
         }
+        checkStayingBrokers(topic, partition, target.size());
         if (target.size() != now.origin().size()) {
             evenFactors.check(target.size(), topic.internal());
             if (target.size() == 2 && resized.add(topic.name())) {
@@ -129,6 +131,19 @@ final class Reassignments {
             }
         }
         put(topic, partition, now, now.origin(), target);
+    }
+
+    /** A decommission could never end if a partition had more replicas than brokers stay. */
+    private void checkStayingBrokers(TopicInfo topic, int partition, int replicas) {
+        List<Integer> staying = state.brokers.keySet().stream()
+                .filter(broker -> !state.balance.isLeaving(broker))
+                .toList();
+        if (replicas > staying.size() && staying.size() < state.brokers.size()) {
+            throw new Refusal(
+                    ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+                    "%s-%d would have %d replicas, but a decommission leaves only the brokers %s. Add a broker or cancel the decommission first"
+                            .formatted(topic.name(), partition, replicas, staying));
+        }
     }
 
     /** Gives a partition the target that the balancer chose, also in the middle of a move. */

@@ -71,6 +71,24 @@ class BalanceChangesTest {
     }
 
     @Test
+    void refusesMoreReplicasThanADecommissionLeavesBrokers() {
+        start("a", "a", "a", "a", "a");
+        decommission(0);
+
+        assertThat(reassign(List.of(0, 1, 2, 3, 4))).contains("5 replicas", "only the brokers [1, 2, 3, 4]");
+        assertThat(reassign(List.of(0, 1, 2, 3))).isNull();
+    }
+
+    @Test
+    void refusesToCancelAReassignmentThatADecommissionNeeds() {
+        start("a", "a", "a");
+        reassign(List.of(0, 1));
+        assertThat(decommission(2).errorMessage()).isNull();
+
+        assertThat(reassign(null)).contains("3 replicas", "only the brokers [0, 1]");
+    }
+
+    @Test
     void aDecommissionedBrokerReturnsOnlyWithEmptyDisks() {
         start("a", "a", "a", "a");
         decommission(3);
@@ -125,11 +143,18 @@ class BalanceChangesTest {
         return controller.run(machine -> machine.balance().start(List.of(target)));
     }
 
-    private void reassign(List<Integer> replicas) {
-        controller.run(machine -> machine.alterReassignments(AlterPartitionReassignmentsRequest.builder()
-                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
-                        "t", List.of(new AlterPartitionReassignmentsRequest.Partition(0, replicas)))))
-                .build()));
+    /** Returns the error message, if any; null replicas cancel. */
+    private @Nullable String reassign(@Nullable List<Integer> replicas) {
+        return controller
+                .run(machine -> machine.alterReassignments(AlterPartitionReassignmentsRequest.builder()
+                        .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
+                                "t", List.of(new AlterPartitionReassignmentsRequest.Partition(0, replicas)))))
+                        .build()))
+                .responses()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorMessage();
     }
 
     private TopicInfo topic() {
