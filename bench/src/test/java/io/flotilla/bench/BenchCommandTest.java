@@ -29,7 +29,7 @@ class BenchCommandTest {
                 "--profile sleep | --profile: there is no 'sleep'",
                 "--profile-event mutex | --profile-event: there is no 'mutex'; there are cpu, alloc, wall",
                 "--data /does/not/exist | --data /does/not/exist: must be a directory that exists",
-                "--data /proc | 0 GB are free in /proc, and brokers may need 44; choose another --data",
+                "--data /proc | 0 GB are free in /proc, and brokers may need 46; choose another --data",
                 "--systems flotilla-other | --systems flotilla-other goes together with --other or --other-options",
                 "--other . | --systems flotilla-other goes together with --other or --other-options",
                 "--systems flotilla-other --other src | --other src: must be a directory with a bin/flotilla",

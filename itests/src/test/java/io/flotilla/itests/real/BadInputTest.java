@@ -10,7 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -64,8 +66,17 @@ final class BadInputTest {
     static void createTopic(ProcessCluster cluster, Clients clients) throws Exception {
         clients.createTopic(TOPIC, 1, Map.of("max.message.bytes", "2000"));
         clients.produce(new TopicPartition(TOPIC, 0), "before");
-        try (var consumer = clients.consumer(Map.of())) {
-            port = cluster.port(consumer.partitionsFor(TOPIC).get(0).leader().id());
+        try (Admin admin = clients.admin()) {
+            // Any other leader would hand over within seconds.
+            Await.untilAsserted(() -> {
+                TopicPartitionInfo partition = Clients.get(
+                                admin.describeTopics(List.of(TOPIC)).allTopicNames())
+                        .get(TOPIC)
+                        .partitions()
+                        .get(0);
+                assertThat(partition.leader()).isEqualTo(partition.replicas().get(0));
+                port = cluster.port(partition.leader().id());
+            });
         }
     }
 

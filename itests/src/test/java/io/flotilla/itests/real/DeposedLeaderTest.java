@@ -29,7 +29,9 @@ final class DeposedLeaderTest {
     private static final short VERSION = 7;
     private static final int ROUNDS = 2;
 
-    private final ProcessCluster cluster = ProcessCluster.start(3, TestDirectory.empty("deposed"), Map.of());
+    /** Only the test moves the leadership: a round relies on the leader that it looks up first. */
+    private final ProcessCluster cluster =
+            ProcessCluster.start(3, TestDirectory.empty("deposed"), Map.of("auto.leader.rebalance.enable", "false"));
 
     @AfterEach
     void end() {

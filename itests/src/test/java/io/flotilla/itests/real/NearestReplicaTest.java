@@ -28,7 +28,9 @@ final class NearestReplicaTest {
 
     @BeforeAll
     static void start() {
-        cluster = ProcessCluster.start(3, TestDirectory.empty("nearest"), Map.of("raft.lease.ms", "300"));
+        // The tests rely on a partition's first leader, even if it is not the preferred one.
+        Map<String, String> properties = Map.of("raft.lease.ms", "300", "auto.leader.rebalance.enable", "false");
+        cluster = ProcessCluster.start(3, TestDirectory.empty("nearest"), properties);
         clients = new Clients(cluster.bootstrap());
     }
 

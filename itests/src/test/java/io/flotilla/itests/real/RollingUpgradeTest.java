@@ -36,7 +36,7 @@ final class RollingUpgradeTest {
     private static final int PARTITIONS = 3;
     private static final int PER_SECOND = 200;
 
-    /** What a broker logs about a record or message that it cannot read. */
+    /** What a broker of either release logs about a record or message that it cannot read. */
     private static final List<String> UNREADABLE = List.of(
             "cannot be understood",
             "cannot be loaded",
@@ -123,7 +123,8 @@ final class RollingUpgradeTest {
         cluster.startBroker(3, previous, Map.of());
         assertThat(cluster.awaitExit(3)).isEqualTo(1);
         assertThat(cluster.log(3))
-                .contains("The cluster refused its registration: Broker 3 is too old")
+                .as("the old release's words around the new leader's reason")
+                .contains("It is refused by the cluster: Broker 3 is too old")
                 .contains("flotilla.version=" + HIGHEST);
         assertNoBrokerMetAnythingUnreadable();
 

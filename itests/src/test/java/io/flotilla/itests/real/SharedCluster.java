@@ -15,6 +15,10 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class SharedCluster implements ParameterResolver, AfterAllCallback {
     private static final Namespace NAMESPACE = Namespace.create(SharedCluster.class);
     private static final Map<String, String> PROPERTIES = Map.of(
+            // Otherwise one test's topics make the balancer move the replicas and leaders that another test is
+            // checking.
+            "auto.replica.rebalance.enable",
+            "false",
             "group.streams.heartbeat.interval.ms",
             "500",
             "share.coordinator.state.topic.num.partitions",
