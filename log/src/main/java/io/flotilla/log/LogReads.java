@@ -43,6 +43,7 @@ final class LogReads {
     private final PartitionLog log;
     private final LogStore store;
     private final Executor loop;
+    private final IndexLookup indexes;
     private final LogReader reader;
     private final TimeSearch search;
     private final CheckedRanges checked;
@@ -57,11 +58,15 @@ final class LogReads {
         this.log = log;
         this.store = store;
         this.loop = loop;
-        IndexLookup indexes = new IndexLookup(store.patched(), indexInterval);
+        this.indexes = new IndexLookup(store.patched(), indexInterval);
         this.reader = new LogReader(store.fileSystem(), store.patched(), store.allocator(), indexes);
         this.search = new TimeSearch(store.fileSystem(), indexes);
         this.checked = new CheckedRanges(store.recheckMs());
         this.cached = new CachedRecords(store, reader);
+    }
+
+    IndexLookup indexes() {
+        return indexes;
     }
 
     CachedRecords cached() {

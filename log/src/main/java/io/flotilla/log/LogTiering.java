@@ -8,7 +8,6 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectWriter;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.Segment;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -17,16 +16,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class LogTiering {
     private final PartitionLog log;
-    private final Path directory;
+    private final LogStore store;
     private final LogRules rules;
 
-    /** The next object: where its records are on disk, and what else it holds. Any thread may use it. */
-    public record Upload(List<FileRange> ranges, ObjectWriter.Plan plan) {}
-
-    LogTiering(PartitionLog log, Path directory, LogRules rules) {
+    LogTiering(PartitionLog log, LogStore store) {
         this.log = log;
-        this.directory = directory;
-        this.rules = rules;
+        this.store = store;
+        this.rules = store.rules();
     }
 
     /** The first offset that is neither uploaded nor deleted. */
@@ -61,7 +57,7 @@ public final class LogTiering {
      * @param term the leader's term
      * @param nonce a random number
      */
-    public Upload nextUpload(Origin origin, int term, long nonce, int maxBytes, long nowMs) {
+    public PlannedUpload nextUpload(Origin origin, int term, long nonce, int maxBytes, long nowMs) {
         long from = uploadOffset();
         long limit = uploadLimit();
         List<Segment> segments = log.state().segments();
@@ -75,7 +71,11 @@ public final class LogTiering {
                     : segment.index().positionBefore(end);
             boolean closed = i + 1 < segments.size() && log.reads().fileEnd(i) == segment.size();
             ranges.add(new FileRange(
-                    directory, segment.baseOffset(), end == segment.baseOffset() ? 0 : start, segment.size(), closed));
+                    store.files().directory(),
+                    segment.baseOffset(),
+                    end == segment.baseOffset() ? 0 : start,
+                    segment.size(),
+                    closed));
             bytes += segment.size() - positionOf(i, end);
             end = Math.min(limit, log.state().endOffsetOf(i));
         }
@@ -89,7 +89,7 @@ public final class LogTiering {
                 maxBytes,
                 epochs(from, end),
                 log.abortedTransactions(from, end));
-        return new Upload(ranges, plan);
+        return new PlannedUpload(store.fileSystem(), log.reads().indexes(), ranges, plan);
     }
 
     /** The terms that have records in a range of offsets. */

@@ -344,7 +344,7 @@ public final class PartitionLog extends LogView {
 
     /** What there is to upload to the object store, and to delete there. */
     public LogTiering tiering() {
-        return new LogTiering(this, store.files().directory(), store.rules());
+        return new LogTiering(this, store);
     }
 
     // ---- For the rest of the package

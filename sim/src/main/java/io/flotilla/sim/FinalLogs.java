@@ -6,13 +6,18 @@ import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.ObjectIndex;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +73,11 @@ final class FinalLogs {
         return reading == 0;
     }
 
+    /** The aborted transactions that a log or an object knows between two offsets. */
+    private interface Aborted {
+        List<AbortedTransaction> between(long fromOffset, long toOffset);
+    }
+
     private final class Reading {
         private final SimBroker broker;
         private final Replica replica;
@@ -97,7 +107,7 @@ final class FinalLogs {
             }
             log.readEntries(index, log.committedIndex(), CHUNK_BYTES).whenComplete((result, failure) -> {
                 if (result instanceof ReadResult.Batches batches) {
-                    add(batches.bytes());
+                    add(batches.bytes(), log::abortedTransactions, records);
                     batches.bytes().release();
                     readFrom(batches.lastIndex() + 1);
                 } else if (result instanceof ReadResult.Damaged) {
@@ -116,20 +126,21 @@ final class FinalLogs {
             });
         }
 
-        private void add(ByteBuf bytes) {
+        private void add(ByteBuf bytes, Aborted aborted, List<Event.Stored> to) {
             BatchCursor cursor = new BatchCursor().wrap(bytes);
             while (cursor.next() == BatchCursor.Step.BATCH) {
                 RecordBatch batch = cursor.batch();
                 if (!batch.isRaftEntry()) {
                     long checksum = checksum(batch);
-                    Records.list(batch, CHUNK_BYTES).forEach(record -> records.add(stored(record, batch, checksum)));
+                    Event.Visibility visibility = visibility(batch, aborted);
+                    Records.list(batch, CHUNK_BYTES)
+                            .forEach(record -> to.add(stored(record, batch, checksum, visibility)));
                 }
             }
         }
 
-        private Event.Stored stored(Record record, RecordBatch batch, long checksum) {
+        private Event.Stored stored(Record record, RecordBatch batch, long checksum, Event.Visibility visibility) {
             String id = ofClients && !batch.isControl() ? KeyedRecords.id(record) : null;
-            Event.Visibility visibility = visibility(batch);
             int term = batch.partitionLeaderEpoch();
             return isCompacted
                     ? new Event.Stored(
@@ -144,13 +155,13 @@ final class FinalLogs {
         }
 
         /** By the state that fetches go by. Compaction can change it, so it counts only in the turn that completes the read. */
-        private Event.Visibility visibility(RecordBatch batch) {
+        private Event.Visibility visibility(RecordBatch batch, Aborted ranges) {
             if (batch.baseOffset() >= log.lastStableOffset()) {
                 return Event.Visibility.UNSTABLE;
             }
             boolean aborted = batch.isTransactional()
                     && !batch.isControl()
-                    && log.abortedTransactions(batch.baseOffset(), batch.nextOffset()).stream()
+                    && ranges.between(batch.baseOffset(), batch.nextOffset()).stream()
                             .anyMatch(range -> range.producerId() == batch.producerId());
             return aborted ? Event.Visibility.ABORTED : Event.Visibility.VISIBLE;
         }
@@ -162,7 +173,30 @@ final class FinalLogs {
             return crc.getValue();
         }
 
+        /** Takes the records below the local start from the objects that this replica's manifest names. */
+        private void addRemoteRecords() {
+            long localStart = log.localStartOffset();
+            List<Event.Stored> remote = new ArrayList<>();
+            for (RemoteObject object : log.manifest().from(log.logStartOffset())) {
+                byte[] bytes = cluster.objectStore().objects().get(object.key());
+                int dataBytes = bytes.length - object.indexBytes();
+                try {
+                    ObjectIndex index = ObjectIndex.decode(
+                            object.key(),
+                            ByteBuffer.wrap(bytes, dataBytes, object.indexBytes())
+                                    .slice());
+                    add(Unpooled.wrappedBuffer(bytes, 0, dataBytes), index::abortedBetween, remote);
+                } catch (IOException e) {
+                    world.fail("object " + object.key() + " is corrupt", e);
+                }
+            }
+            remote.removeIf(record -> record.offset() >= localStart);
+            records.removeIf(record -> record.offset() < localStart);
+            records.addAll(0, remote);
+        }
+
         private void finish() {
+            addRemoteRecords();
             long limit = replica.id().equals(PartitionId.METADATA) ? metadataEnd : Long.MAX_VALUE;
             long end = Math.min(limit, log.offsetAfter(log.committedIndex()));
             long start = Math.min(limit, log.logStartOffset());

@@ -19,6 +19,7 @@ final class SimBroker {
     private final SimDisk disk;
     private final int loops;
     private final Variant variant;
+    private SimObjectStore objectStore;
     private SimProcess process;
     private Broker broker;
     private boolean stopping;
@@ -122,6 +123,11 @@ final class SimBroker {
         afterDecommission = then;
     }
 
+    /** The store of tiered storage, from the next start on. */
+    void setObjectStore(SimObjectStore store) {
+        objectStore = store;
+    }
+
     /** Told after each thing that the broker did. */
     void observe(Runnable newObserver) {
         observer = newObserver;
@@ -149,7 +155,7 @@ final class SimBroker {
             broker = BrokerTestHooks.start(
                     config,
                     started.environment(
-                            network.port(started, host()), variant.disk().apply(disk.files())),
+                            network.port(started, host()), variant.disk().apply(disk.files()), objectStore),
                     metrics,
                     rules());
             broker.closed().thenRun(() -> exited(started));

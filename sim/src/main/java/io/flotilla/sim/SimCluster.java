@@ -32,10 +32,17 @@ final class SimCluster {
     /** 0 for a cluster that writes no metadata snapshots. */
     private final int snapshotIntervalMs;
 
+    /** Both are null in a cluster without tiered storage. */
+    private final SimObjectStore objectStore;
+
+    private final TierOracle tiers;
     private final MetadataOracle metadata;
     private final Metrics metrics = new Metrics();
 
-    SimCluster(int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant) {
+    SimCluster(
+            int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant, boolean tiered) {
+        objectStore = tiered ? new SimObjectStore(world) : null;
+        tiers = tiered ? new TierOracle(world, objectStore) : null;
         RandomGenerator random = world.newRandom();
         boolean prompt = random.nextBoolean();
         int leaseMs = random.nextBoolean() ? 0 : 100 << random.nextInt(5);
@@ -57,7 +64,13 @@ final class SimCluster {
                     variant);
             // Half of the disks are quick; the slowest of the others take some ten milliseconds for a sync.
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
-            broker.observe(() -> oracle.look(broker));
+            broker.setObjectStore(objectStore);
+            broker.observe(() -> {
+                oracle.look(broker);
+                if (tiered) {
+                    tiers.look(broker);
+                }
+            });
             brokers.add(broker);
         }
         metadata = new MetadataOracle(world, network, brokers, oracle);
@@ -109,6 +122,9 @@ final class SimCluster {
             properties.put("super.users", "User:ANONYMOUS");
             properties.put("inter.broker.secret", "known-to-the-brokers-only");
         }
+        if (objectStore != null) {
+            properties.putAll(TierWorkload.PROPERTIES);
+        }
         if (prompt) {
             properties.put("raft.election.timeout.ms", "400");
         }
@@ -123,6 +139,11 @@ final class SimCluster {
 
     boolean hasTwoDirectories() {
         return twoDirectories;
+    }
+
+    /** Null in a cluster without tiered storage. */
+    SimObjectStore objectStore() {
+        return objectStore;
     }
 
     boolean hasAcls() {
@@ -185,7 +206,8 @@ final class SimCluster {
     String unfinished(Oracle oracle) {
         String ailing = ailing();
         String behind = ailing != null ? ailing : behind(oracle);
-        return behind != null ? behind : metadata.unfinished();
+        String untiered = behind != null || tiers == null ? behind : tiers.unfinished(brokers);
+        return untiered != null ? untiered : metadata.unfinished();
     }
 
     /** What is not as it should be in a cluster that is at work, in words, or null. */

@@ -38,6 +38,9 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
     /** How much faster than true time this machine's clock runs: 0.001 for a millisecond per second. */
     private double drift;
 
+    /** Null without tiered storage. */
+    private SimObjectStore objectStore;
+
     private long wallOffsetMs;
     private long usualDiskDelay = 100_000;
     private long diskDelayNanos = usualDiskDelay;
@@ -67,8 +70,9 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
     }
 
     /** The ports a broker or client in this process runs on. */
-    Environment environment(Network network, FileSystem files) {
-        return new Environment(this, this, network, files, this, HeapAllocator.INSTANCE);
+    Environment environment(Network network, FileSystem files, SimObjectStore store) {
+        objectStore = store;
+        return new Environment(this, this, network, files, this, HeapAllocator.INSTANCE, store);
     }
 
     // ---- life
@@ -201,6 +205,12 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
                 world.after(diskDelayNanos / 2 + random.nextLong(diskDelayNanos), () -> runBlocking(task));
             }
         };
+    }
+
+    /** The threads that call the object store are as slow as it is. */
+    @Override
+    public Executor pool(String poolName, int threads) {
+        return objectStore == null ? blocking() : task -> world.after(objectStore.nextDelay(), () -> runBlocking(task));
     }
 
     private void runBlocking(Runnable task) {

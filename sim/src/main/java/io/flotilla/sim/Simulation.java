@@ -29,6 +29,7 @@ final class Simulation {
     private static final int PARTITIONS = 2;
     private static final int CACHES_WRITES_ONE_IN = 8;
     private static final int SHARE_GROUP_ONE_IN = 3;
+    private static final int TIERED_ONE_IN = 5;
     private static final int SMALLEST_SEGMENT = 16 << 10;
     private static final String LINEARIZABLE = "odd";
     private static final List<String> TOPICS = List.of("even", LINEARIZABLE);
@@ -82,7 +83,8 @@ final class Simulation {
                 world,
                 network,
                 oracle,
-                taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant);
+                taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant,
+                options.seed() % TIERED_ONE_IN == 0);
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
         this.balance = new BalanceWorkload(newClient("balance"), cluster);
@@ -219,6 +221,12 @@ final class Simulation {
         workloads.add(
                 new ConsumerWorkload(newClient("consumer"), history, options.brokers(), reads, PARTITIONS, oracle));
         workloads.add(new FeatureWorkload(newClient("features"), cluster, options.seconds()));
+        if (cluster.objectStore() != null) {
+            List<String> tiered = ALL_TOPICS.stream()
+                    .filter(topic -> !KeyedRecords.isKeyed(topic))
+                    .toList();
+            workloads.add(new TierWorkload(newClient("tiers"), history, cluster.objectStore(), options, tiered));
+        }
         if (taste.nextInt(SHARE_GROUP_ONE_IN) == 0) {
             workloads.add(new ShareWorkload(this::newClient, options.brokers(), TOPICS.get(0), oracle));
         }

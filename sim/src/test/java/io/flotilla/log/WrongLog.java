@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.segment.LogState;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
 import io.flotilla.log.snapshot.Snapshot;
 
@@ -31,6 +32,27 @@ public final class WrongLog {
             } catch (InvalidSnapshotException e) {
                 throw new AssertionError(e);
             }
+        }
+    };
+
+    public static final LogRules SEGMENTS_DROPPED_BEFORE_UPLOAD_COMMITS = new LogRules() {
+        @Override
+        long dropsSegmentsBelow(LogState state) {
+            return Math.max(state.logStartOffset(), state.manifest().latest().endOffset());
+        }
+    };
+
+    public static final LogRules OBJECT_NAMES_WITHOUT_TERM = new LogRules() {
+        @Override
+        long inObjectName(long termOrNonce) {
+            return 0;
+        }
+    };
+
+    public static final LogRules OBJECTS_DELETED_BEFORE_START_COMMITS = new LogRules() {
+        @Override
+        long deletesObjectsBelow(LogState state) {
+            return state.snapshot().logStartOffset();
         }
     };
 

@@ -13,6 +13,7 @@ import io.flotilla.sim.TransactionalProducer.Protocol;
 import io.flotilla.sim.TransactionalProducer.Settings;
 import io.flotilla.sim.TransactionalProducer.Status;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class TransactionCluster {
     private static final long PATIENCE = 30 * SimWorld.SECOND;
 
     private final SimWorld world = new SimWorld(1, new Trace(false));
-    private final History history = new History(() -> world.now() / SimWorld.MILLIS);
+    final History history = new History(() -> world.now() / SimWorld.MILLIS);
     private final Oracle oracle = new Oracle(world);
     final SimNetwork network = new SimNetwork(world);
     final SimCluster brokers;
@@ -39,7 +40,12 @@ final class TransactionCluster {
 
     /** Starts the brokers, and initializes the producer. */
     TransactionCluster(int size, Variant variant, Protocol protocol) {
-        brokers = new SimCluster(size, 1, world, network, oracle, variant);
+        this(size, variant, protocol, false);
+    }
+
+    /** The same, with an object store if {@code tiered}. */
+    TransactionCluster(int size, Variant variant, Protocol protocol, boolean tiered) {
+        brokers = new SimCluster(size, 1, world, network, oracle, variant, tiered);
         brokers.all().forEach(SimBroker::start);
         FeatureWorkload features = new FeatureWorkload(other, brokers, 0);
         features.start();
@@ -85,11 +91,19 @@ final class TransactionCluster {
                 .orElse(0);
     }
 
-    private static Replica replica(SimBroker broker, String partition) {
+    static Replica replica(SimBroker broker, String partition) {
         return broker.broker().replicas().all().stream()
                 .filter(replica -> replica.name().equals(partition))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Sends a request as an administrator, and returns the response, or null if none came. */
+    <R extends ApiMessage> R call(int broker, ApiMessage request, Class<R> type) {
+        List<R> responses = new ArrayList<>();
+        other.after(0, () -> other.call(broker, request, type, 2 * TIMEOUT_MS, responses::add));
+        runUntil(() -> !responses.isEmpty());
+        return responses.get(0);
     }
 
     /** Begins a transaction and writes a batch to each partition. */
@@ -143,7 +157,7 @@ final class TransactionCluster {
         return Checker.check(history);
     }
 
-    private void settle() {
+    void settle() {
         runUntil(() -> brokers.unfinished(oracle) == null);
     }
 

@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.check.Violation;
 import java.util.Arrays;
@@ -39,6 +40,14 @@ class WrongVariantsTest {
         assertThat(scenario.run(scenario.wrong.variant, TransactionalProducer.Protocol.V1))
                 .extracting(Violation::kind)
                 .contains(scenario.finding);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void isCaughtInItsTierScenario(TierScenario scenario) {
+        assertThatThrownBy(() -> scenario.run(scenario.wrong.variant))
+                .isInstanceOf(SimulationFailure.class)
+                .hasMessageContaining(scenario.finding);
     }
 
     @ParameterizedTest

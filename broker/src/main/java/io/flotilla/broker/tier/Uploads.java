@@ -2,10 +2,10 @@ package io.flotilla.broker.tier;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.LogTiering;
+import io.flotilla.log.PlannedUpload;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.log.remote.format.ObjectWriter;
 import io.flotilla.log.remote.format.PreparedObject;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +66,7 @@ final class Uploads implements Job {
     public CompletableFuture<?> run() {
         long plannedMs = services.elapsedMs();
         long stableOffset = replica.lastStableOffset();
-        LogTiering.Upload upload = log.nextUpload(
+        PlannedUpload upload = log.nextUpload(
                 leader.origin(),
                 leader.term(),
                 nonces.nextLong(),
@@ -84,14 +84,11 @@ final class Uploads implements Job {
     }
 
     /** Blocks. */
-    private PreparedObject put(ObjectStore store, LogTiering.Upload upload) throws IOException {
+    private PreparedObject put(ObjectStore store, PlannedUpload upload) throws IOException {
         // It may have waited for a thread for long.
         leader.requireCurrent();
         try {
-            PreparedObject prepared = ObjectWriter.prepare(
-                            services.environment().files(), upload.ranges(), upload.plan())
-                    .orElseThrow(() -> new IOException(
-                            "no batch at offset " + upload.plan().fromOffset()));
+            PreparedObject prepared = upload.prepare();
             store.put(prepared.object().key(), prepared);
             services.metrics().uploadedBytes.add(prepared.length());
             services.metrics().uploadedObjects.increment();
@@ -103,8 +100,8 @@ final class Uploads implements Job {
     }
 
     /** Files that retention or another leader's snapshot took away meanwhile are not corrupt. */
-    private void reportCorruption(LogTiering.Upload upload, DamagedLogException corruption) {
-        if (leader.isCurrent() && upload.plan().fromOffset() >= replica.log().localStartOffset()) {
+    private void reportCorruption(PlannedUpload upload, DamagedLogException corruption) {
+        if (leader.isCurrent() && upload.fromOffset() >= replica.log().localStartOffset()) {
             replica.damaged(corruption.damage());
         }
     }

@@ -2,9 +2,9 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.remote.TestStore;
 import io.flotilla.log.LogTiering;
+import io.flotilla.log.PlannedUpload;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.log.remote.format.ObjectWriter;
 import io.flotilla.log.remote.format.PreparedObject;
 import java.io.IOException;
 import java.util.Map;
@@ -42,9 +42,8 @@ public final class TestTiering {
         Replica replica = cluster.replica(leader);
         LogTiering tiering = replica.log().tiering();
         while (tiering.canUpload()) {
-            LogTiering.Upload upload = tiering.nextUpload(ORIGIN, replica.term(), 0, OBJECT_BYTES, 0);
-            PreparedObject object = ObjectWriter.prepare(cluster.broker(leader).files, upload.ranges(), upload.plan())
-                    .orElseThrow();
+            PlannedUpload upload = tiering.nextUpload(ORIGIN, replica.term(), 0, OBJECT_BYTES, 0);
+            PreparedObject object = upload.prepare();
             store.put(object.object().key(), object);
             commit(new ManifestChange.Uploaded(object.object(), object.epochs(), replica.logStartOffset()));
         }

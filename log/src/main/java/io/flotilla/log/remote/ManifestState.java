@@ -45,14 +45,17 @@ public final class ManifestState {
      * up, and new records will reuse the offsets from here on. The manifest then forgets the objects that hold those offsets.
      *
      * @param offset the offset of the term's first record
-     * @return where the remaining objects end in that case, else {@link Long#MAX_VALUE}
+     * @param firstLocalOffset where the log's first segment starts
+     * @return whether the log must start at {@code firstLocalOffset}, because the other objects do not reach it. The manifest then forgets
+     *     them too, which keeps retention from deleting the only copy of those records.
      */
-    public long openTerm(long index, int term, long offset) {
+    public boolean openTerm(long index, int term, long offset, long firstLocalOffset) {
         if (index > committed.index() || term <= committed.term()) {
-            return Long.MAX_VALUE;
+            return false;
         }
-        pending.add(new Pending(index, manifest -> manifest.rewind(index, term, offset)));
-        return committed.rewind(index, term, offset).endOffset();
+        boolean leavesGap = committed.rewind(index, term, offset).endOffset() < firstLocalOffset;
+        pending.add(new Pending(index, manifest -> manifest.rewind(index, term, leavesGap ? 0 : offset)));
+        return leavesGap;
     }
 
     /** Applies the changes up to an index. */

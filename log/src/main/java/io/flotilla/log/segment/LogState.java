@@ -307,8 +307,7 @@ public final class LogState {
             case MANIFEST -> manifest.append(lastIndex, term, ManifestCodec.decode(entry.value()));
             case LEADER_CHANGE -> {
                 long firstLocal = segments.get(0).baseOffset();
-                if (manifest.openTerm(lastIndex, term, endOffset) < firstLocal) {
-                    // The objects that an unsafe recovery has left do not reach the segments, and a log has no gap.
+                if (manifest.openTerm(lastIndex, term, endOffset, firstLocal)) {
                     logStarts.add(new LogStart(lastIndex, firstLocal));
                 }
             }

@@ -107,7 +107,7 @@ public record ObjectIndex(
         return end.getInt(end.limit() - TRAILER_BYTES);
     }
 
-    static ObjectIndex decode(String key, ByteBuffer bytes) throws CorruptObjectException {
+    public static ObjectIndex decode(String key, ByteBuffer bytes) throws CorruptObjectException {
         int length = lengthFrom(key, bytes);
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
         int covered = in.readableBytes() - CRC_AND_MAGIC_BYTES;

@@ -11,7 +11,10 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.segment.BatchFileScan;
 import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
+import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RecordBatch;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,6 +66,9 @@ public final class ObjectWriter {
 
     /** The offset at which the next batch must start; -1 until the first is found. */
     private long nextOffset = -1;
+
+    /** A first batch that is in no file, or nothing. */
+    private byte[] head = new byte[0];
 
     private long bytes;
     private long blockBaseOffset;
@@ -139,11 +145,20 @@ public final class ObjectWriter {
         if (batch.partitionLeaderEpoch() != epoch) {
             return "term " + batch.partitionLeaderEpoch() + " where " + epoch + " belongs";
         }
+        boolean isSplit = nextOffset < plan.fromOffset() && EmptyBatch.is(batch);
+        if (isSplit) {
+            nextOffset = plan.fromOffset();
+            blockBaseOffset = nextOffset;
+        }
         if (epochs.isEmpty() || epochs.get(epochs.size() - 1).epoch() != epoch) {
             epochs.add(new EpochStart(epoch, nextOffset));
         }
-        addRun(file, position, batch.sizeInBytes());
-        addToBlock(batch);
+        if (isSplit) {
+            addRestOf(batch);
+        } else {
+            addRun(file, position, batch.sizeInBytes());
+            addToBlock(batch);
+        }
         return bytes >= plan.maxBytes() || nextOffset == plan.limitOffset() ? COMPLETE : null;
     }
 
@@ -154,6 +169,14 @@ public final class ObjectWriter {
             plannedEpoch++;
         }
         return planned.get(plannedEpoch).epoch();
+    }
+
+    /** Each replica's compaction merges other batches, so another leader's object may have ended within this empty one. */
+    private void addRestOf(RecordBatch empty) {
+        head = new byte[RecordBatch.HEADER_BYTES];
+        ByteBuf rest = Unpooled.wrappedBuffer(head).clear();
+        EmptyBatch.writePart(empty, nextOffset, empty.nextOffset(), rest);
+        addToBlock(new RecordBatch().wrap(rest, 0));
     }
 
     private void addRun(Path file, long position, int length) {
@@ -208,6 +231,6 @@ public final class ObjectWriter {
                 encoded.length,
                 index.maxTimestamp(),
                 plan.nowMs());
-        return Optional.of(new PreparedObject(files, runs, index, encoded, object));
+        return Optional.of(new PreparedObject(files, head, runs, index, encoded, object));
     }
 }

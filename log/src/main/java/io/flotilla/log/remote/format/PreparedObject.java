@@ -23,13 +23,21 @@ public final class PreparedObject implements ObjectStore.Content {
     record Run(Path file, long start, long end) {}
 
     private final FileSystem files;
+    private final byte[] head;
     private final List<Run> runs;
     private final ObjectIndex index;
     private final byte[] encodedIndex;
     private final RemoteObject object;
 
-    PreparedObject(FileSystem files, List<Run> runs, ObjectIndex index, byte[] encodedIndex, RemoteObject object) {
+    PreparedObject(
+            FileSystem files,
+            byte[] head,
+            List<Run> runs,
+            ObjectIndex index,
+            byte[] encodedIndex,
+            RemoteObject object) {
         this.files = files;
+        this.head = head;
         this.runs = List.copyOf(runs);
         this.index = index;
         this.encodedIndex = encodedIndex;
@@ -73,6 +81,12 @@ public final class PreparedObject implements ObjectStore.Content {
 
         @Override
         public int read(byte[] target, int at, int maxBytes) throws IOException {
+            if (position < head.length) {
+                int length = (int) Math.min(maxBytes, head.length - position);
+                System.arraycopy(head, (int) position, target, at, length);
+                check(target, at, length);
+                return length;
+            }
             if (runNumber == runs.size()) {
                 return tail.read(target, at, maxBytes);
             }
@@ -86,22 +100,30 @@ public final class PreparedObject implements ObjectStore.Content {
             if (file.read(ByteBuffer.wrap(target, at, length).slice(), from) < length) {
                 throw changed(run);
             }
-            blockCrc.update(target, at, length);
-            position += length;
-            readOfRun += length;
-            if (position == block.endPosition()) {
-                if ((int) blockCrc.getValue() != block.crc()) {
-                    throw changed(run);
-                }
-                blockCrc.reset();
-                blockNumber++;
+            if (!check(target, at, length)) {
+                throw changed(run);
             }
+            readOfRun += length;
             if (from + length == run.end()) {
                 close();
                 runNumber++;
                 readOfRun = 0;
             }
             return length;
+        }
+
+        /** Passes bytes of one block, and returns false if they complete it with a wrong CRC. */
+        private boolean check(byte[] bytes, int at, int length) {
+            Block block = index.blocks().get(blockNumber);
+            blockCrc.update(bytes, at, length);
+            position += length;
+            if (position < block.endPosition()) {
+                return true;
+            }
+            boolean intact = (int) blockCrc.getValue() == block.crc();
+            blockCrc.reset();
+            blockNumber++;
+            return intact;
         }
 
         private IOException changed(Run run) {

@@ -1,0 +1,212 @@
+package io.flotilla.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.index.EpochEnd;
+import io.flotilla.log.inspect.Dump;
+import io.flotilla.log.inspect.Fact;
+import io.flotilla.log.inspect.Problem;
+import io.flotilla.log.inspect.Verifier;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.ManifestCodec;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.PreparedObject;
+import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.EmptyBatch;
+import io.flotilla.wire.record.RaftEntryBatch;
+import io.flotilla.wire.record.RecordBatch;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The manifest as a part of the log: 60 records in three terms, and segments of about seven. */
+class TieredLogTest {
+    private static final Origin ORIGIN = new Origin("cluster", LogFixture.ID.topicId(), 0);
+
+    private final LogFixture leader = new LogFixture();
+
+    @BeforeEach
+    void fill() throws IOException {
+        leader.open();
+        leader.fill(60, 20);
+    }
+
+    private long append(ManifestChange change) {
+        return leader.log.append(
+                RaftEntryBatch.build(
+                        UnpooledByteBufAllocator.DEFAULT,
+                        0,
+                        0,
+                        5,
+                        RaftEntryBatch.Type.MANIFEST,
+                        ManifestCodec.encode(change)),
+                leader.log.lastTerm(),
+                0);
+    }
+
+    private static void commitAll(LogFixture replica) {
+        replica.tasks.runAll();
+        replica.log.committed(replica.log.lastIndex());
+        replica.tasks.runAll();
+    }
+
+    private long appendUpload() throws IOException {
+        PreparedObject prepared = leader.log
+                .tiering()
+                .nextUpload(ORIGIN, leader.log.lastTerm(), 7, 1_500, 0)
+                .prepare();
+        return append(new ManifestChange.Uploaded(prepared.object(), prepared.epochs(), leader.log.logStartOffset()));
+    }
+
+    /** Uploads everything, and drops the segments below offset 50. */
+    private Manifest tier() throws IOException {
+        while (leader.log.tiering().canUpload()) {
+            appendUpload();
+            commitAll(leader);
+        }
+        append(new ManifestChange.LocalStart(50));
+        commitAll(leader);
+        return leader.log.manifest();
+    }
+
+    private LogFixture installedFollower() throws IOException {
+        LogFixture follower = new LogFixture();
+        follower.open();
+        follower.log.installSnapshot(leader.log.snapshotForInstall().bytes());
+        follower.tasks.runAll();
+        return follower;
+    }
+
+    private static List<EpochEnd> epochEnds(PartitionLog log) {
+        return IntStream.rangeClosed(0, 4).mapToObj(log::endOffsetForEpoch).toList();
+    }
+
+    @Test
+    void onlyCommittedEntriesCountAndTruncationTakesTheOthersBack() throws IOException {
+        long index = appendUpload();
+        append(new ManifestChange.LocalStart(10));
+        leader.tasks.runAll();
+        assertThat(leader.log.manifest()).isEqualTo(Manifest.EMPTY);
+
+        leader.log.truncateFrom(index);
+        leader.log.append(Batches.leaderChange(2, 4), 4, 0);
+        leader.log.append(Batches.records(Compression.NONE, 10, 1), 4, 0);
+        commitAll(leader);
+        assertThat(leader.closeAndReopen().manifest()).isEqualTo(Manifest.EMPTY);
+        assertThat(leader.log.localStartOffset()).isZero();
+    }
+
+    /** KAFKA-15351. */
+    @Test
+    void theLocalStartIsNotTheLogStartAlsoAfterACrash() throws IOException {
+        List<EpochEnd> epochs = epochEnds(leader.log);
+        Manifest manifest = tier();
+        leader.kill();
+        leader.open();
+
+        assertThat(leader.log.manifest()).isEqualTo(manifest);
+        assertThat(leader.log.logStartOffset()).isZero();
+        assertThat(leader.log.localStartOffset()).isBetween(41L, 50L);
+        assertThat(leader.await(leader.log.fetch(0, 60, 1_000, true))).isInstanceOf(ReadResult.OutOfRange.class);
+        assertThat(epochEnds(leader.log)).isEqualTo(epochs);
+    }
+
+    @Test
+    void dumpShowsEntriesAndManifestAndVerifyAcceptsThem() throws IOException {
+        Manifest manifest = tier();
+        leader.close();
+        List<Fact> facts = new ArrayList<>();
+        new Dump(leader.disk, false, facts::add).directory(LogFixture.ROOT);
+
+        assertThat(facts).extracting(fact -> fact.fields().get("change")).contains("uploaded", "local-start");
+        assertThat(facts)
+                .filteredOn(fact -> fact.kind().equals("remote-object"))
+                .extracting(fact -> fact.fields().get("object"))
+                .contains(manifest.objects().get(0).key());
+        List<Problem> problems = new ArrayList<>();
+        new Verifier(leader.disk, problems::add).verify(LogFixture.ROOT);
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void recoveryFromAnOlderSnapshotKeepsTheLogStart() throws IOException {
+        Manifest manifest = tier();
+        leader.kill();
+        List<Long> snapshots = SegmentFiles.numbers(leader.files, leader.path(), SegmentFiles.SNAPSHOT);
+        SmallFiles.replace(
+                leader.files,
+                SegmentFiles.snapshot(leader.path(), snapshots.get(snapshots.size() - 1)),
+                ByteBuffer.allocate(20));
+        leader.open();
+        commitAll(leader);
+
+        assertThat(leader.log.manifest()).isEqualTo(manifest);
+        assertThat(leader.log.logStartOffset()).isZero();
+    }
+
+    @Test
+    void aFollowerGetsTheManifestWithTheSnapshotAndSkipsItsEntries() throws IOException {
+        tier();
+        LogFixture follower = installedFollower();
+        assertThat(follower.log.manifest()).isEqualTo(leader.log.manifest());
+
+        while (follower.log.lastIndex() < leader.log.lastIndex()) {
+            follower.log.appendReplicated(
+                    leader.entries(follower.log.lastIndex() + 1, leader.log.lastIndex(), 1)
+                            .bytes(),
+                    0,
+                    true);
+            commitAll(follower);
+            assertThat(follower.log.manifest()).isEqualTo(leader.log.manifest());
+        }
+        assertThat(epochEnds(follower.closeAndReopen())).isEqualTo(epochEnds(leader.log));
+    }
+
+    /** Replicas of a formerly compacted log have merged different batches, so an object may end within an empty batch of the next leader. */
+    @Test
+    void anUploadContinuesWithinAnEmptyBatch() throws IOException {
+        ByteBuf empty = Unpooled.buffer();
+        EmptyBatch.writePart(new RecordBatch().wrap(leader.fetch(59, 60, 1).bytes(), 0), 60, 70, empty);
+        leader.log.appendReplicated(empty, 0, true);
+        leader.log.append(Batches.records(Compression.NONE, 10, 1), 3, 0);
+        append(new ManifestChange.Uploaded(new RemoteObject(ORIGIN, 0, 65, 2, 1, 100, 10, 1, 1), List.of(), 0));
+        commitAll(leader);
+
+        PreparedObject next =
+                leader.log.tiering().nextUpload(ORIGIN, 3, 7, 1_500, 0).prepare();
+        RecordBatch first =
+                new RecordBatch().wrap(Unpooled.wrappedBuffer(next.open().readAllBytes()), 0);
+        assertThat(next.object().name()).isEqualTo(new ObjectName(65, 71, 3, 7));
+        assertThat(first.isCrcValid()).isTrue();
+        assertThat(first.baseOffset()).isEqualTo(65);
+        assertThat(first.nextOffset()).isEqualTo(70);
+    }
+
+    @Test
+    void aSurvivorThatIsBehindItsManifestNeverServesOldObjectsForNewRecords() throws IOException {
+        tier();
+        LogFixture survivor = installedFollower();
+        long end = survivor.log.logEndOffset();
+        survivor.log.append(Batches.leaderChange(2, 1_003), 1_003, 0);
+        commitAll(survivor);
+
+        Manifest manifest = survivor.closeAndReopen().manifest();
+        assertThat(manifest.endOffset()).isLessThanOrEqualTo(end);
+        assertThat(manifest.index()).isEqualTo(survivor.log.lastIndex());
+        assertThat(survivor.log.tiering().expiredObjects()).isEmpty();
+        assertThat(survivor.log.tiering().uploadOffset()).isEqualTo(end);
+    }
+}

@@ -1,0 +1,100 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.check.Event;
+import io.flotilla.check.Partition;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.sim.TransactionalProducer.Protocol;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** A {@link TransactionCluster} with an object store, and one tiered partition on brokers 1 to 3. */
+final class TierCluster {
+    final TransactionCluster cluster;
+    final SimObjectStore store;
+    final Partition partition;
+
+    TierCluster(int size, Variant variant) {
+        cluster = new TransactionCluster(size, variant, Protocol.V2, true);
+        store = cluster.brokers.objectStore();
+        partition = cluster.create("tiered", List.of(1, 2, 3));
+        assertThat(set(TierWorkload.TIERED)).isEqualTo(ErrorCode.NONE);
+    }
+
+    ErrorCode set(Map<String, String> values) {
+        return ErrorCode.of(
+                cluster.call(1, TierWorkload.setting(partition.topic(), values), IncrementalAlterConfigsResponse.class)
+                        .responses()
+                        .get(0)
+                        .errorCode());
+    }
+
+    /** Writes transactions of three records into a segment each, and aborts every third. */
+    void write(int transactions) {
+        for (int i = 1; i <= transactions; i++) {
+            cluster.write(partition);
+            if (i % 3 == 0) {
+                cluster.abort();
+            } else {
+                cluster.commit();
+            }
+            cluster.run(350);
+        }
+    }
+
+    /** Writes records, and waits until some are only in the store. */
+    void writeHistory() {
+        write(6);
+        cluster.settle();
+        await(() -> log().localStartOffset() > log().logStartOffset());
+    }
+
+    /** Tells the checker that records may go. */
+    void allowDeletion() {
+        cluster.history.add(new Event.DeletionAllowed(partition, Long.MAX_VALUE));
+    }
+
+    int leader() {
+        await(() -> cluster.leaderOf(partition.toString()) != 0);
+        return cluster.leaderOf(partition.toString());
+    }
+
+    Replica replica(int broker) {
+        return TransactionCluster.replica(cluster.brokers.broker(broker), partition.toString());
+    }
+
+    /** The leader's log. */
+    PartitionLog log() {
+        return replica(leader()).log();
+    }
+
+    /** Cuts a broker off from the others, but not from the store. */
+    void isolate(int broker) {
+        for (int other = 1; other <= cluster.brokers.size(); other++) {
+            if (other != broker) {
+                cluster.network.block(SimBroker.host(broker), SimBroker.host(other));
+                cluster.network.block(SimBroker.host(other), SimBroker.host(broker));
+            }
+        }
+    }
+
+    /** Waits for another leader, and lets the isolated one back in. */
+    void failOver(int isolated) {
+        await(() -> !List.of(0, isolated).contains(cluster.leaderOf(partition.toString())));
+        cluster.network.unblockAll();
+    }
+
+    void await(BooleanSupplier condition) {
+        cluster.runUntil(condition);
+    }
+
+    /** Waits until everything is uploaded and no orphan is left, and has the checker compare the logs with the history. */
+    void check() {
+        assertThat(cluster.check()).isEmpty();
+    }
+}

@@ -1,0 +1,194 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
+import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
+import io.flotilla.wire.message.DeleteTopicsRequest;
+import io.flotilla.wire.message.DeleteTopicsResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Uploads, retention and sweeps in a cluster. {@link TierOracle} checks every step. */
+class TieredStorageTest {
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    @ParameterizedTest
+    @EnumSource
+    void correctBrokersPass(TierScenario scenario) {
+        scenario.run(Variant.RIGHT);
+    }
+
+    @Test
+    void eachByteIsUploadedOnceAndANewReplicaCopiesOnlyTheLocalTail() {
+        TierCluster tier = new TierCluster(4, Variant.RIGHT);
+        tier.writeHistory();
+        AlterPartitionReassignmentsRequest move = AlterPartitionReassignmentsRequest.builder()
+                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
+                        "tiered", List.of(new AlterPartitionReassignmentsRequest.Partition(0, List.of(4))))))
+                .build();
+        tier.cluster.call(1, move, AlterPartitionReassignmentsResponse.class);
+        tier.await(() -> tier.leader() == 4);
+
+        assertThat(tier.log().logStartOffset()).isZero();
+        assertThat(tier.log().segments().get(0).baseOffset()).isPositive();
+        tier.write(2);
+        tier.check();
+        assertThat(counter(tier, "flotilla_remote_uploaded_bytes"))
+                .isEqualTo(tier.log().manifest().sizeInBytes());
+    }
+
+    @Test
+    void anOpenTransactionHoldsUploadsBack() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.write(1);
+        long stable = tier.log().logEndOffset();
+        tier.cluster.write(tier.partition);
+        tier.cluster.run(1_000);
+
+        assertThat(tier.log().manifest().endOffset()).isEqualTo(stable);
+        tier.cluster.abort();
+        tier.check();
+    }
+
+    @Test
+    void anOutageKeepsLeaderAndLocalDataAndItsOrphansAreSwept() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        int term = tier.log().lastTerm();
+        tier.store.fail(1);
+        tier.write(12);
+
+        assertThat(tier.log().lastTerm()).isEqualTo(term);
+        assertThat(tier.log().localStartOffset()).isZero();
+        assertThat(tier.store.objects()).as("uploads that timed out").isNotEmpty();
+        assertThat(counter(tier, "flotilla_remote_write_errors")).isPositive();
+        tier.store.heal();
+        tier.check();
+        assertThat(tier.log().localStartOffset()).isPositive();
+    }
+
+    /** KAFKA-20732: the newest objects repeat local records. */
+    @Test
+    void retentionCountsEachByteOnceUnderANewLeader() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.set(Map.of("local.retention.bytes", "-2"));
+        tier.write(6);
+        tier.cluster.settle();
+        tier.set(Map.of("retention.bytes", String.valueOf(tier.log().sizeInBytes())));
+        int leader = tier.leader();
+        tier.isolate(leader);
+        tier.failOver(leader);
+        tier.cluster.run(2_000);
+
+        assertThat(tier.log().logStartOffset()).isZero();
+        tier.allowDeletion();
+        tier.write(4);
+        tier.check();
+        assertThat(tier.log().logStartOffset()).isPositive();
+    }
+
+    /** Redpanda's issue 8945. */
+    @Test
+    void uploadsGoOnAfterRetentionHasTakenEveryObjectEvenIfTheStoreRefusesDeletions() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.writeHistory();
+        tier.allowDeletion();
+        tier.store.refuseDeletes();
+        tier.set(Map.of("retention.ms", "1"));
+        tier.await(() -> tier.log().logStartOffset() == tier.log().logEndOffset());
+        tier.set(Map.of("retention.ms", "-1"));
+        long start = tier.log().logStartOffset();
+        tier.write(2);
+        tier.await(() -> tier.log().manifest().endOffset() == tier.log().logEndOffset());
+
+        assertThat(tier.log().manifest().objects().get(0).baseOffset()).isZero();
+        tier.store.heal();
+        tier.check();
+        assertThat(tier.log().manifest().objects().get(0).baseOffset()).isEqualTo(start);
+    }
+
+    @Test
+    void switchingOffNeedsConsentAndDeletesWhatIsOnlyRemote() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.writeHistory();
+        assertThat(tier.set(Map.of("remote.storage.enable", "false"))).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(tier.set(Map.of("cleanup.policy", "compact"))).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(tier.set(Map.of("retention.bytes", "0"))).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(tier.set(Map.of("remote.log.copy.disable", "true"))).isEqualTo(ErrorCode.INVALID_CONFIG);
+        tier.allowDeletion();
+        assertThat(tier.set(TierWorkload.SWITCHED_OFF)).isEqualTo(ErrorCode.NONE);
+        tier.await(() -> tier.store.objects().keySet().stream().noneMatch(key -> key.endsWith(".records")));
+
+        PartitionLog log = tier.log();
+        assertThat(log.logStartOffset()).isPositive().isEqualTo(log.localStartOffset());
+        tier.set(TierWorkload.TIERED);
+        tier.writeHistory();
+        tier.check();
+    }
+
+    @Test
+    void aDeletedTopicLosesItsObjectsDespiteAnOutageAndARestartButOtherClustersKeepTheirs() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.writeHistory();
+        Origin own = tier.log().manifest().objects().get(0).origin();
+        String foreign = new Origin("another", own.topicId(), 0).prefix() + new ObjectName(0, 1, 1, 1);
+        tier.store.objects().put(foreign, new byte[1]);
+        tier.cluster.run(1_500);
+        tier.store.refuseDeletes();
+        DeleteTopicsRequest deletion = DeleteTopicsRequest.builder()
+                .topics(List.of(
+                        DeleteTopicsRequest.Topic.builder().name("tiered").build()))
+                .build();
+        tier.cluster.call(1, deletion, DeleteTopicsResponse.class);
+        tier.cluster.brokers.all().forEach(SimBroker::kill);
+        tier.store.heal();
+        tier.cluster.brokers.all().forEach(SimBroker::start);
+        SimBroker broker = tier.cluster.brokers.broker(1);
+        tier.await(() ->
+                broker.isReady() && broker.broker().image().remoteDeletions().isEmpty());
+
+        assertThat(tier.store.objects().keySet()).contains(foreign).noneMatch(key -> key.startsWith(own.prefix()));
+    }
+
+    @Test
+    void nothingIsSweptAfterAnUnsafeRecovery() {
+        TierCluster tier = new TierCluster(5, Variant.RIGHT);
+        tier.writeHistory();
+        RemoteObject known = tier.log().manifest().objects().get(0);
+        tier.cluster.brokers.broker(2).kill();
+        tier.cluster.brokers.broker(3).kill();
+        tier.cluster.run(3_000);
+        // The last upload of a leader that the survivor did not hear of.
+        String lost = known.origin().prefix() + new ObjectName(1_000, 1_100, known.term(), 1);
+        tier.store.objects().put(lost, new byte[1]);
+        Replica survivor = tier.replica(1);
+        ForceReplicaRequest recovery = ForceReplicaRequest.builder()
+                .topicId(survivor.id().topicId())
+                .term(survivor.term())
+                .lastIndex(survivor.log().lastIndex())
+                .build();
+        assertThat(tier.cluster.call(1, recovery, ForceReplicaResponse.class).errorMessage())
+                .isNull();
+        tier.cluster.run(3_000);
+
+        assertThat(survivor.isLeading()).isTrue();
+        assertThat(tier.store.objects()).containsKey(lost);
+    }
+
+    private static long counter(TierCluster tier, String name) {
+        return tier.cluster.brokers.broker(1).metrics().counter(name, "unused").value();
+    }
+}
