@@ -1,20 +1,22 @@
 package io.flotilla.s3;
 
 import io.flotilla.log.remote.ObjectStore.Content;
+import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 
-/** Streams ranges of an object's content as request bodies. Consecutive parts share one stream; a retry opens a new one. Not thread-safe. */
+/** Streams ranges of an object's content as request bodies. The SDK reads each to sign it, and again for every attempt. Not thread-safe. */
 final class ContentParts implements AutoCloseable {
-    private final Content content;
-    private @Nullable InputStream stream;
+    /** The SDK reads a few KB at a time. */
+    private static final int BUFFER_BYTES = 128 << 10;
 
-    /** How far {@link #stream} has been read. */
-    private long position;
+    private final Content content;
+
+    /** The last stream that was opened; the SDK does not always close them. */
+    private InputStream stream = InputStream.nullInputStream();
 
     ContentParts(Content content) {
         this.content = content;
@@ -25,21 +27,15 @@ final class ContentParts implements AutoCloseable {
     }
 
     RequestBody part(long start, long length) {
-        return RequestBody.fromContentProvider(
-                () -> new Part(streamAt(start), start + length), length, "application/octet-stream");
+        return RequestBody.fromContentProvider(() -> open(start, length), length, "application/octet-stream");
     }
 
-    private InputStream streamAt(long start) {
+    private InputStream open(long start, long length) {
         try {
-            if (stream == null || position != start) {
-                close();
-                InputStream opened = content.open();
-                stream = opened;
-                position = -1;
-                opened.skipNBytes(start);
-                position = start;
-            }
-            return stream;
+            stream.close();
+            stream = content.open();
+            stream.skipNBytes(start);
+            return new Part(stream, length);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -48,22 +44,19 @@ final class ContentParts implements AutoCloseable {
     @Override
     public void close() {
         try {
-            if (stream != null) {
-                stream.close();
-                stream = null;
-            }
+            stream.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private final class Part extends InputStream {
+    private static final class Part extends InputStream {
         private final InputStream source;
-        private final long end;
+        private long remaining;
 
-        Part(InputStream source, long end) {
-            this.source = source;
-            this.end = end;
+        Part(InputStream source, long length) {
+            this.source = new BufferedInputStream(source, BUFFER_BYTES);
+            this.remaining = length;
         }
 
         @Override
@@ -74,17 +67,14 @@ final class ContentParts implements AutoCloseable {
 
         @Override
         public int read(byte[] target, int at, int maxBytes) throws IOException {
-            long before = position;
-            if (before == end) {
+            if (remaining == 0) {
                 return -1;
             }
-            // Unknown if the read fails, so that a retry opens a new stream.
-            position = -1;
-            int read = source.read(target, at, (int) Math.min(maxBytes, end - before));
+            int read = source.read(target, at, (int) Math.min(maxBytes, remaining));
             if (read < 0) {
                 throw new EOFException("The content is shorter than its length");
             }
-            position = before + read;
+            remaining -= read;
             return read;
         }
     }

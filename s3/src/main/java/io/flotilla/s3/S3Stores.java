@@ -64,7 +64,9 @@ public final class S3Stores implements S3Provider {
         S3ClientBuilder builder = S3Client.builder()
                 .region(region)
                 .credentialsProvider(credentials)
-                .forcePathStyle(settings.pathStyle())
+                // Checksums go into headers. Many stores mishandle them in trailers, SeaweedFS only now and then.
+                .serviceConfiguration(
+                        s3 -> s3.pathStyleAccessEnabled(settings.pathStyle()).chunkedEncodingEnabled(false))
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
                         .connectionTimeout(CONNECT_TIMEOUT)
                         .socketTimeout(SOCKET_TIMEOUT))
