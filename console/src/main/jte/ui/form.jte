@@ -5,12 +5,14 @@
 @param String action
 @param String submit
 @param boolean danger = false
+@param Content more = null
 @param Content content
 <form class="form" method="post" action="${action}">
   <input type="hidden" name="csrf" value="${visit.csrfToken()}">
   <fieldset disabled="${visit.readOnly()}">
     ${content}
-    <div><button class="${danger ? "danger" : "primary"}">${submit}</button>
+    <div class="row"><button class="${danger ? "danger" : "primary"}">${submit}</button>
+      ${more}
       @if(visit.readOnly())<span class="muted">This console is read-only.</span>@endif
     </div>
   </fieldset>

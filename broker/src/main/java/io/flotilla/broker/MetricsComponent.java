@@ -9,6 +9,7 @@ import io.flotilla.broker.lag.GroupLag;
 import io.flotilla.broker.lag.LagProbe;
 import io.flotilla.broker.lag.MeasureLagHandler;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.monitor.DescribeTrafficHandler;
 import io.flotilla.broker.monitor.PartitionHealth;
 import io.flotilla.broker.monitor.TopicSeries;
 import io.flotilla.broker.request.Handler;
@@ -38,7 +39,12 @@ final class MetricsComponent implements Component {
 
     @Override
     public List<Handler<?, ?>> handlers() {
-        return List.of(new MeasureLagHandler(parts.replicas()));
+        return List.of(
+                new MeasureLagHandler(parts.replicas()),
+                new DescribeTrafficHandler(
+                        parts.metrics(),
+                        parts.shards().metrics(),
+                        parts.environment().clock()));
     }
 
     @Override

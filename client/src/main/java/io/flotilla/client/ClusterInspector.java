@@ -34,7 +34,6 @@ public final class ClusterInspector {
     private static final String METADATA_TOPIC = "__cluster_metadata";
     private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final byte TOPIC_RESOURCE = 2;
-    private static final int ANSWER_TIMEOUT_MS = 5_000;
 
     private final KafkaClient client;
     private final List<String> unread = new ArrayList<>();
@@ -72,12 +71,12 @@ public final class ClusterInspector {
         if (broker.isFenced()) {
             return new Broker(id, address, false, List.of(), List.of());
         }
-        try (BrokerConnection connection = client.open(address, ANSWER_TIMEOUT_MS)) {
-            DescribeReplicasResponse replicas = connection.call(
-                    new DescribeReplicasRequest(null), DescribeReplicasResponse.class, ANSWER_TIMEOUT_MS);
+        try {
+            DescribeReplicasResponse replicas =
+                    client.probe(id, address, new DescribeReplicasRequest(null), DescribeReplicasResponse.class);
             ClientException.check(replicas.errorCode(), "describing the replicas of broker " + id, null);
-            DescribeLogDirsResponse dirs = connection.call(
-                    new DescribeLogDirsRequest(List.of()), DescribeLogDirsResponse.class, ANSWER_TIMEOUT_MS);
+            DescribeLogDirsResponse dirs =
+                    client.probe(id, address, new DescribeLogDirsRequest(List.of()), DescribeLogDirsResponse.class);
             ClientException.check(dirs.errorCode(), "describing the log directories of broker " + id, null);
             List<Disk> disks = dirs.results().stream()
                     .map(dir -> new Disk(
@@ -171,9 +170,12 @@ public final class ClusterInspector {
     }
 
     private Optional<Balancing.Status> balance(Broker leader) {
-        try (BrokerConnection connection = client.open(leader.address(), ANSWER_TIMEOUT_MS)) {
-            return Optional.of(Balancing.status(connection.call(
-                    DescribeBalanceRequest.builder().build(), DescribeBalanceResponse.class, ANSWER_TIMEOUT_MS)));
+        try {
+            return Optional.of(Balancing.status(client.probe(
+                    leader.id(),
+                    leader.address(),
+                    DescribeBalanceRequest.builder().build(),
+                    DescribeBalanceResponse.class)));
         } catch (ClientException e) {
             // An older release closes the connection. The rest is still enough to guide its rolling upgrade.
             return Optional.empty();

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -78,19 +79,28 @@ final class GroupInspector {
 
     /** The groups that were added, ordered by id. */
     List<Group> groups() {
-        Set<TopicPartition> partitions = new TreeSet<>();
-        found.values().forEach(group -> partitions.addAll(group.partitions().keySet()));
-        Map<TopicPartition, Long> ends = new Offsets(client).available(directory, partitions, Topics.LATEST);
-        return found.values().stream().map(group -> describe(group, ends)).toList();
+        return groups(partition -> true);
     }
 
-    private static Group describe(Collected group, Map<TopicPartition, Long> ends) {
+    /** Like {@link #groups()}, with their progress in only some partitions. */
+    List<Group> groups(Predicate<TopicPartition> wanted) {
+        Set<TopicPartition> partitions = new TreeSet<>();
+        found.values().forEach(group -> partitions.addAll(group.partitions().keySet()));
+        partitions.removeIf(wanted.negate());
+        Map<TopicPartition, Long> ends = new Offsets(client).available(directory, partitions, Topics.LATEST);
+        return found.values().stream()
+                .map(group -> describe(group, ends, wanted))
+                .toList();
+    }
+
+    private static Group describe(Collected group, Map<TopicPartition, Long> ends, Predicate<TopicPartition> wanted) {
         List<Progress> progress = new ArrayList<>();
         group.partitions().forEach((partition, owners) -> {
             Long end = ends.get(partition);
             progress.add(
                     new Progress(partition, group.offsets().get(partition), end, group.lag(partition, end), owners));
         });
+        progress.removeIf(one -> !wanted.test(one.partition()));
         Membership membership = group.membership();
         return new Group(
                 membership.group(),

@@ -68,6 +68,17 @@ public final class Groups {
         return inspector.groups();
     }
 
+    /** Describes the available groups that read a topic, with their progress in that topic alone. */
+    public Partial<Group> reading(String topic) {
+        Partial<Listed> all = listAvailable();
+        GroupInspector inspector = client.retrying(() -> new GroupInspector(client));
+        batches(all.items()).forEach(batch -> addAvailable(inspector, batch));
+        List<Group> readers = inspector.groups(partition -> partition.topic().equals(topic)).stream()
+                .filter(group -> !group.partitions().isEmpty())
+                .toList();
+        return new Partial<>(readers, all.missingBrokers(), all.leaderless());
+    }
+
     private static void addAvailable(GroupInspector inspector, List<Listed> batch) {
         try {
             add(inspector, batch);

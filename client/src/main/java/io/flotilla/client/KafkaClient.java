@@ -24,6 +24,9 @@ public final class KafkaClient implements AutoCloseable {
     /** A topic that was just made may be unknown to some brokers for a moment, not longer. */
     private static final long UNKNOWN_TOPIC_PATIENCE_MS = 3_000;
 
+    /** A broker that takes longer than this to describe itself is as good as down. */
+    private static final int PROBE_TIMEOUT_MS = 5_000;
+
     private static final byte GROUP_KEY = 0;
     private static final byte TRANSACTION_KEY = 1;
 
@@ -182,6 +185,26 @@ public final class KafkaClient implements AutoCloseable {
     /** Asks one broker, and reads a response of more than {@code maxBytes} as a {@link ClippedFrame}. */
     <R extends ApiMessage> R callClipped(int brokerId, ApiMessage request, Class<R> responseType, int maxBytes) {
         return connection(brokerId).callClipped(request, responseType, timeoutMs(), maxBytes);
+    }
+
+    /** Asks a broker that metadata may leave out because it counts as down, and waits only briefly. */
+    <R extends ApiMessage> R probe(int brokerId, HostPort address, ApiMessage request, Class<R> responseType) {
+        int waitMs = Math.min(timeoutMs(), PROBE_TIMEOUT_MS);
+        BrokerConnection earlier = connections.get(brokerId);
+        if (earlier != null && earlier.isOpen()) {
+            long start = System.nanoTime();
+            try {
+                return earlier.call(request, responseType, waitMs);
+            } catch (ClientException e) {
+                // A quick failure may only mean that the broker has restarted since.
+                if (!e.retriable() || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) >= waitMs) {
+                    throw e;
+                }
+            }
+        }
+        BrokerConnection fresh = open(address, waitMs);
+        connections.put(brokerId, fresh);
+        return fresh.call(request, responseType, waitMs);
     }
 
     /** Sends one broker a request that has no answer. */

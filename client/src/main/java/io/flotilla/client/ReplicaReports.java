@@ -13,9 +13,6 @@ import java.util.TreeMap;
 
 /** What every broker of the cluster, dead ones included, has to say about replicas. */
 public final class ReplicaReports {
-    /** A broker that takes longer than this to answer is as good as down. */
-    private static final int ANSWER_TIMEOUT_MS = 5_000;
-
     private final KafkaClient client;
 
     public ReplicaReports(KafkaClient client) {
@@ -36,6 +33,22 @@ public final class ReplicaReports {
         return ask(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))));
     }
 
+    /** Like {@link #ask(String, int)}, but does not wait for brokers that the cluster considers down. */
+    public SortedMap<Integer, Report> askLive(String topic, int partition) {
+        DescribeReplicasRequest request =
+                new DescribeReplicasRequest(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))));
+        SortedMap<Integer, Report> reports = new TreeMap<>();
+        for (DescribeClusterResponse.Broker broker : registered()) {
+            int id = broker.brokerId();
+            reports.put(
+                    id,
+                    broker.isFenced()
+                            ? new Report.Unreachable("the cluster considers it down")
+                            : ask(id, new HostPort(broker.host(), broker.port()), request));
+        }
+        return reports;
+    }
+
     /** Asks all brokers about all replicas they have. */
     public SortedMap<Integer, Report> askAll() {
         return ask((List<DescribeReplicasRequest.Topic>) null);
@@ -44,22 +57,25 @@ public final class ReplicaReports {
     private SortedMap<Integer, Report> ask(List<DescribeReplicasRequest.Topic> topics) {
         DescribeReplicasRequest request = new DescribeReplicasRequest(topics);
         SortedMap<Integer, Report> reports = new TreeMap<>();
-        brokers().forEach((id, address) -> reports.put(id, ask(address, request)));
+        brokers().forEach((id, address) -> reports.put(id, ask(id, address, request)));
         return reports;
     }
 
     /** The address of every registered broker, alive or not. */
     public SortedMap<Integer, HostPort> brokers() {
+        SortedMap<Integer, HostPort> brokers = new TreeMap<>();
+        registered().forEach(broker -> brokers.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
+        return brokers;
+    }
+
+    private List<DescribeClusterResponse.Broker> registered() {
         DescribeClusterRequest request = DescribeClusterRequest.builder()
                 .endpointType((byte) 1)
                 .includeFencedBrokers(true)
                 .build();
         DescribeClusterResponse response = client.call(request, DescribeClusterResponse.class);
         ClientException.check(response.errorCode(), "asking for the brokers", response.errorMessage());
-        SortedMap<Integer, HostPort> brokers = new TreeMap<>();
-        response.brokers()
-                .forEach(broker -> brokers.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
-        return brokers;
+        return response.brokers();
     }
 
     /**
@@ -89,10 +105,9 @@ public final class ReplicaReports {
         }
     }
 
-    private Report ask(HostPort address, DescribeReplicasRequest request) {
-        try (BrokerConnection connection = client.open(address, ANSWER_TIMEOUT_MS)) {
-            DescribeReplicasResponse response =
-                    connection.call(request, DescribeReplicasResponse.class, ANSWER_TIMEOUT_MS);
+    private Report ask(int id, HostPort address, DescribeReplicasRequest request) {
+        try {
+            DescribeReplicasResponse response = client.probe(id, address, request, DescribeReplicasResponse.class);
             ClientException.check(response.errorCode(), "asking " + address, null);
             return new Report.Answered(response);
         } catch (ClientException e) {

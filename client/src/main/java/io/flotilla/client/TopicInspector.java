@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Adds offsets and sizes to the metadata of topics, with three requests to each broker however many topics there are. */
@@ -16,10 +17,11 @@ final class TopicInspector {
     private final Map<TopicPartition, Long> ends;
     private final Map<TopicPartition, Long> sizes = new HashMap<>();
 
-    private TopicInspector(KafkaClient client, TopicDirectory directory) {
+    private TopicInspector(KafkaClient client, TopicDirectory directory, Predicate<TopicPartition> withOffsets) {
         List<TopicPartition> partitions = directory.partitions();
-        starts = new Offsets(client).available(directory, partitions, Topics.EARLIEST);
-        ends = new Offsets(client).available(directory, partitions, Topics.LATEST);
+        List<TopicPartition> asked = partitions.stream().filter(withOffsets).toList();
+        starts = new Offsets(client).available(directory, asked, Topics.EARLIEST);
+        ends = new Offsets(client).available(directory, asked, Topics.LATEST);
         DescribeLogDirsRequest request = new DescribeLogDirsRequest(
                 TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new));
         for (MetadataResponse.Broker broker :
@@ -34,8 +36,9 @@ final class TopicInspector {
         }
     }
 
-    static List<TopicDetails> inspect(KafkaClient client, List<MetadataResponse.Topic> topics) {
-        TopicInspector inspector = new TopicInspector(client, new TopicDirectory(topics));
+    static List<TopicDetails> inspect(
+            KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
+        TopicInspector inspector = new TopicInspector(client, new TopicDirectory(topics), withOffsets);
         return topics.stream().map(inspector::details).toList();
     }
 

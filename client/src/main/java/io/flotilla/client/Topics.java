@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What can be done with topics. */
 public final class Topics {
@@ -99,12 +100,24 @@ public final class Topics {
 
     /** One topic with its offsets and sizes. */
     public TopicDetails details(String name) {
-        return TopicInspector.inspect(client, List.of(describe(name))).get(0);
+        return TopicInspector.inspect(client, List.of(describe(name)), partition -> true)
+                .get(0);
+    }
+
+    /** One topic with its sizes, and the offsets of only these partitions. */
+    public TopicDetails details(MetadataResponse.Topic topic, Set<Integer> withOffsets) {
+        return TopicInspector.inspect(client, List.of(topic), partition -> withOffsets.contains(partition.partition()))
+                .get(0);
     }
 
     /** All topics with their offsets and sizes, ordered by name. */
     public List<TopicDetails> details() {
-        return TopicInspector.inspect(client, list());
+        return TopicInspector.inspect(client, list(), partition -> true);
+    }
+
+    /** Like {@link #details()}, but without offsets, which are costly for many partitions. */
+    public List<TopicDetails> sizes() {
+        return TopicInspector.inspect(client, list(), partition -> false);
     }
 
     /**

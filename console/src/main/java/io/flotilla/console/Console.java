@@ -12,8 +12,13 @@ import io.flotilla.console.access.QuotaPages;
 import io.flotilla.console.access.UserPages;
 import io.flotilla.console.groups.GroupPages;
 import io.flotilla.console.http.HttpServer;
-import io.flotilla.console.http.Response;
+import io.flotilla.console.overview.OverviewPage;
+import io.flotilla.console.partition.PartitionPage;
 import io.flotilla.console.records.RecordPages;
+import io.flotilla.console.topics.TopicActions;
+import io.flotilla.console.topics.TopicListPage;
+import io.flotilla.console.topics.TopicPage;
+import io.flotilla.console.topics.TopicSettingsPage;
 import io.flotilla.console.transactions.TransactionPages;
 import io.flotilla.console.web.Clients;
 import io.flotilla.console.web.Router;
@@ -45,7 +50,12 @@ public final class Console implements AutoCloseable {
     /** Every page of the console. */
     private static Router routes() {
         Router router = new Router();
-        router.get("/", visit -> Response.redirect("/topics"));
+        OverviewPage.addTo(router);
+        TopicListPage.addTo(router);
+        TopicPage.addTo(router);
+        TopicSettingsPage.addTo(router);
+        TopicActions.addTo(router);
+        PartitionPage.addTo(router);
         RecordPages.addTo(router);
         GroupPages.addTo(router);
         TransactionPages.addTo(router);

@@ -43,6 +43,7 @@ import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
+import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
@@ -633,6 +634,10 @@ final class RequiredRights {
                         "SetBrokerState",
                         (topic, version) -> SetBrokerStateRequest.builder().build(),
                         cluster(ALTER)),
+                row(
+                        "DescribeTraffic",
+                        (topic, version) -> DescribeTrafficRequest.builder().build(),
+                        cluster(DESCRIBE)),
                 row(
                         "DescribeBalance",
                         (topic, version) -> DescribeBalanceRequest.builder().build(),

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -52,9 +54,11 @@ public final class Metrics {
     private final io.prometheus.metrics.core.metrics.Counter responseBytes =
             byApi("flotilla_response_bytes", "Bytes sent in responses, by API");
 
+    private final Histogram commitSeconds =
+            histogram("flotilla_commit_seconds", "Time from a leader's append of a batch to its commit");
+
     /** Time from a leader's append of a batch to its commit. */
-    public final Timing commits =
-            new Timing(histogram("flotilla_commit_seconds", "Time from a leader's append of a batch to its commit"));
+    public final Timing commits = new Timing(commitSeconds);
 
     /** Bytes of requests that are kept in memory until they are answered. */
     public final Gauge requestBytesInFlight =
@@ -152,6 +156,14 @@ public final class Metrics {
     /** The durations of fdatasync in one log directory. */
     public Timing syncs(String directory) {
         return new Timing(syncSeconds.labelValues(directory));
+    }
+
+    /** Returns the count in each bucket of {@link #commits}, by the bucket's upper bound in seconds. */
+    public SortedMap<Double, Long> commitBuckets() {
+        SortedMap<Double, Long> buckets = new TreeMap<>();
+        commitSeconds.collect().getDataPoints().forEach(point -> point.getClassicBuckets()
+                .forEach(bucket -> buckets.put(bucket.getUpperBound(), bucket.getCount())));
+        return buckets;
     }
 
     /** Sets the sources of series that come and go. A scrape has at most {@code limit} of them; earlier sources go first. */

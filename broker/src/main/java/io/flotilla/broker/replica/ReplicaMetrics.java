@@ -7,6 +7,7 @@ import io.flotilla.broker.metrics.Timing;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** What all replicas of a broker count together. Thread-safe. */
@@ -25,6 +26,11 @@ public final class ReplicaMetrics {
 
     TopicTraffic traffic(UUID topicId) {
         return topics.computeIfAbsent(topicId, id -> new TopicTraffic());
+    }
+
+    /** Adds up one counter of all topics. */
+    public long sum(ToLongFunction<TopicTraffic> counter) {
+        return topics.values().stream().mapToLong(counter).sum();
     }
 
     /** Drops the counters of deleted topics. */

@@ -35,6 +35,7 @@ import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
+import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
@@ -176,6 +177,7 @@ public enum ApiKey {
     READ_COMMITTED(ReadCommittedRequest.API),
     RANGE_CHECKSUM(RangeChecksumRequest.API),
     MEASURE_LAG(MeasureLagRequest.API),
+    DESCRIBE_TRAFFIC(DescribeTrafficRequest.API),
     TRANSACTION_OUTCOMES(TransactionOutcomesRequest.API),
     SET_BROKER_STATE(SetBrokerStateRequest.API),
     DESCRIBE_BALANCE(DescribeBalanceRequest.API),

@@ -1,0 +1,67 @@
+package io.flotilla.broker.monitor;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.replica.ReplicaMetrics;
+import io.flotilla.broker.replica.TopicTraffic;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeTrafficRequest;
+import io.flotilla.wire.message.DescribeTrafficResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** DescribeTraffic (32036): this broker's throughput and commit latency, read from the counters that the metrics keep anyway. */
+public final class DescribeTrafficHandler implements Handler<DescribeTrafficRequest, DescribeTrafficResponse> {
+    private final Metrics metrics;
+    private final ReplicaMetrics replicas;
+    private final Clock clock;
+
+    public DescribeTrafficHandler(Metrics metrics, ReplicaMetrics replicas, Clock clock) {
+        this.metrics = metrics;
+        this.replicas = replicas;
+        this.clock = clock;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_TRAFFIC;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<DescribeTrafficRequest, DescribeTrafficResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
+    }
+
+    @Override
+    public CompletableFuture<DescribeTrafficResponse> handle(RequestContext context, DescribeTrafficRequest request) {
+        return CompletableFuture.completedFuture(DescribeTrafficResponse.builder()
+                .nanos(clock.nanoTime())
+                .producedBytes(replicas.sum(TopicTraffic::producedBytes))
+                .producedRecords(replicas.sum(TopicTraffic::producedRecords))
+                .fetchedBytes(replicas.sum(TopicTraffic::fetchedBytes))
+                .commits(metrics.commitBuckets().entrySet().stream()
+                        .map(bucket -> new DescribeTrafficResponse.Bucket(bucket.getKey(), bucket.getValue()))
+                        .toList())
+                .build());
+    }
+
+    @Override
+    public DescribeTrafficResponse error(
+            RequestContext context, DescribeTrafficRequest request, ErrorCode error, String message) {
+        return DescribeTrafficResponse.builder().errorCode(error.code()).build();
+    }
+}

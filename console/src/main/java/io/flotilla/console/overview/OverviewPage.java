@@ -1,0 +1,47 @@
+package io.flotilla.console.overview;
+
+import io.flotilla.client.ClusterInspector;
+import io.flotilla.client.Traffic;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Part;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import java.time.Duration;
+
+/** The page {@code /}. */
+public final class OverviewPage {
+    /** The health check asks every replica, so it is repeated less often than the charts. */
+    private static final Duration HEALTH_MAX_AGE = Duration.ofSeconds(3);
+
+    private OverviewPage() {}
+
+    /**
+     * What the page shows.
+     *
+     * @param traffic the points of the charts, as {@link TrafficHistory#json}
+     */
+    public record Model(Part<ClusterSummary> cluster, Part<String> traffic) {}
+
+    public static void addTo(Router router) {
+        router.get("/", OverviewPage::show);
+    }
+
+    private static Response show(Visit visit) {
+        Part<ClusterSummary> cluster = Part.load(() -> visit.memory()
+                .cached(
+                        "cluster",
+                        ClusterSummary.class,
+                        HEALTH_MAX_AGE,
+                        () -> ClusterSummary.of(ClusterInspector.inspect(visit.client()))));
+        if (cluster.denied()) {
+            // Asking again would only add to the audit log.
+            return visit.page("overview/denied", cluster);
+        }
+        TrafficHistory history = visit.memory().keep("traffic", TrafficHistory.class, TrafficHistory::new);
+        Part<String> traffic = Part.load(() -> {
+            history.add(System.currentTimeMillis(), Traffic.read(visit.client()));
+            return history.json();
+        });
+        return visit.page("overview/overview", new Model(cluster, traffic));
+    }
+}

@@ -1,0 +1,60 @@
+package io.flotilla.console.partition;
+
+import io.flotilla.client.ReplicaReports;
+import io.flotilla.client.explain.Explainer;
+import io.flotilla.client.explain.Explanation;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Refusal;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import java.util.SortedMap;
+
+/** The page of one partition: its Raft group as a picture, and what {@code partition explain} says. */
+public final class PartitionPage {
+    private PartitionPage() {}
+
+    /** What the page shows. */
+    public record Model(String topic, int partition, Explanation explanation, RaftPicture picture) {
+        public String verdict() {
+            return switch (explanation.verdict()) {
+                case COMMITTING -> "committing";
+                case STARTING -> "new leader";
+                case NOT_COMMITTING -> "not committing";
+                case NOT_LED -> "no leader";
+                case UNKNOWN -> "unknown";
+            };
+        }
+
+        public String tone() {
+            return switch (explanation.verdict()) {
+                case COMMITTING -> "ok";
+                case STARTING, UNKNOWN -> "warn";
+                case NOT_COMMITTING, NOT_LED -> "bad";
+            };
+        }
+
+        /** Whether this is the Raft group of the cluster metadata, which no topic page shows. */
+        public boolean isMetadata() {
+            return topic.equals("__cluster_metadata");
+        }
+    }
+
+    public static void addTo(Router router) {
+        router.get("/topics/{topic}/partitions/{partition}", PartitionPage::show);
+    }
+
+    private static Response show(Visit visit) {
+        String topic = visit.text("topic");
+        int partition = (int) visit.number("partition", 0, Integer.MAX_VALUE)
+                .orElseThrow(() -> Refusal.notFound("The address lacks the number of the partition."));
+        SortedMap<Integer, ReplicaReports.Report> now = new ReplicaReports(visit.client()).askLive(topic, partition);
+        SortedMap<Integer, ReplicaReports.Report> before = visit.memory()
+                .keep("reports of " + topic + "-" + partition, EarlierReports.class, EarlierReports::new)
+                .exchange(System.nanoTime(), now);
+        Explanation explanation = Explainer.explain(topic, partition, before, now);
+        if (explanation.verdict() == Explanation.Verdict.UNKNOWN) {
+            throw Refusal.notFound(explanation.headline());
+        }
+        return visit.page("partition/partition", new Model(topic, partition, explanation, RaftPicture.of(explanation)));
+    }
+}

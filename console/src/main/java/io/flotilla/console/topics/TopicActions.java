@@ -1,0 +1,99 @@
+package io.flotilla.console.topics;
+
+import io.flotilla.client.Configs;
+import io.flotilla.client.Position;
+import io.flotilla.client.TimeParser;
+import io.flotilla.client.TopicChange;
+import io.flotilla.client.Topics;
+import io.flotilla.client.Trim;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Links;
+import io.flotilla.console.web.Refusal;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import io.flotilla.wire.message.MetadataResponse;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** Adds partitions to a topic, trims it and deletes it. */
+public final class TopicActions {
+    private TopicActions() {}
+
+    public static void addTo(Router router) {
+        router.get("/topics/{topic}/manage", visit -> visit.page("topics/manage", describe(visit)));
+        router.post("/topics/{topic}/partitions", TopicActions::addPartitions);
+        router.post("/topics/{topic}/trim", TopicActions::trim);
+        router.post("/topics/{topic}/delete", TopicActions::delete);
+    }
+
+    private static MetadataResponse.Topic describe(Visit visit) {
+        return new Topics(visit.client()).describe(visit.text("topic"));
+    }
+
+    /** Returns the name of a topic that the brokers do not depend on. */
+    private static String userTopic(Visit visit) {
+        MetadataResponse.Topic topic = describe(visit);
+        if (topic.isInternal()) {
+            throw Refusal.badInput(
+                    "The brokers keep their own state in this topic, so the console does not change it.");
+        }
+        return topic.name();
+    }
+
+    private static Response addPartitions(Visit visit) {
+        String topic = userTopic(visit);
+        int total = (int) visit.number("total", 1, Integer.MAX_VALUE)
+                .orElseThrow(() -> Refusal.badInput("Enter the new number of partitions."));
+        TopicChange change =
+                TopicChange.plan(visit.client(), topic, new Configs.Change(Map.of(), List.of()), total, null);
+        change.apply();
+        return visit.done(Links.topic(topic), "Added " + Formats.count(change.addedPartitions(), "partition") + ".");
+    }
+
+    private static Response trim(Visit visit) {
+        String topic = userTopic(visit);
+        visit.requireConfirmation(topic);
+        List<Integer> only = visit.number("partition", 0, Integer.MAX_VALUE).stream()
+                .mapToObj(Math::toIntExact)
+                .toList();
+        Trim trim = Trim.plan(visit.client(), new Topics(visit.client()).partitions(topic, only), position(visit));
+        trim.apply();
+        long offsets = trim.steps().stream()
+                .mapToLong(step -> step.newStart() - step.start())
+                .sum();
+        return visit.done(Links.topic(topic), "Deleted the records of " + Formats.count(offsets, "offset") + ".");
+    }
+
+    private static Position position(Visit visit) {
+        String mode = visit.text("records");
+        String before = visit.text("before").strip();
+        if (mode.equals("all") != before.isEmpty()) {
+            throw Refusal.badInput("Enter a time or an offset, or choose all records and leave that field empty.");
+        }
+        return switch (mode) {
+            case "all" -> new Position.End();
+            case "offset" ->
+                new Position.Offset(visit.number("before", 0, Long.MAX_VALUE).orElseThrow());
+            case "time" -> new Position.Time(time(before));
+            default -> throw Refusal.badInput("Choose which records to delete: time, offset or all.");
+        };
+    }
+
+    private static Instant time(String text) {
+        try {
+            return new TimeParser(Clock.systemUTC()).parse(text);
+        } catch (IllegalArgumentException e) {
+            throw Refusal.badInput(Formats.sentence(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static Response delete(Visit visit) {
+        String topic = userTopic(visit);
+        visit.requireConfirmation(topic);
+        new Topics(visit.client()).delete(topic);
+        return visit.done("/topics", "Deleted topic " + topic + ".");
+    }
+}

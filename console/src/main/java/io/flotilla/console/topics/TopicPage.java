@@ -1,0 +1,78 @@
+package io.flotilla.console.topics;
+
+import io.flotilla.client.Group;
+import io.flotilla.client.Groups;
+import io.flotilla.client.Partial;
+import io.flotilla.client.TopicDetails;
+import io.flotilla.client.Topics;
+import io.flotilla.console.http.Response;
+import io.flotilla.console.web.Paging;
+import io.flotilla.console.web.Part;
+import io.flotilla.console.web.Router;
+import io.flotilla.console.web.Visit;
+import io.flotilla.wire.message.MetadataResponse;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The page of one topic: its partitions, and the groups that read it. */
+public final class TopicPage {
+    /** Finding the readers asks for every group. */
+    private static final Duration READERS_MAX_AGE = Duration.ofSeconds(5);
+
+    private TopicPage() {}
+
+    /** What the page shows. Only the partitions of this page have offsets. */
+    public record Model(TopicDetails topic, Paging<TopicDetails.Partition> partitions, Part<Readers> readers) {
+        /** Returns the offsets between the start and the end of all partitions; null unless all are known. */
+        public @Nullable Long offsets() {
+            long sum = 0;
+            for (TopicDetails.Partition partition : topic.partitions()) {
+                if (partition.start() == null || partition.end() == null) {
+                    return null;
+                }
+                sum += partition.end() - partition.start();
+            }
+            return sum;
+        }
+    }
+
+    /**
+     * The groups that read the topic, with their progress in it alone.
+     *
+     * @param groups those with the most lag, up to one page
+     * @param complete whether every coordinator answered
+     */
+    public record Readers(List<Group> groups, int total, boolean complete) {}
+
+    public static void addTo(Router router) {
+        router.get("/topics/{topic}", TopicPage::show);
+    }
+
+    private static Response show(Visit visit) {
+        String name = visit.text("topic");
+        Topics topics = new Topics(visit.client());
+        MetadataResponse.Topic metadata = topics.describe(name);
+        Paging<Integer> numbers = Paging.of(
+                visit, IntStream.range(0, metadata.partitions().size()).boxed().toList());
+        TopicDetails topic = topics.details(metadata, Set.copyOf(numbers.items()));
+        Part<Readers> readers = Part.load(() -> visit.memory()
+                .cached("readers of " + name, Readers.class, READERS_MAX_AGE, () -> readers(visit, name)));
+        List<TopicDetails.Partition> shown =
+                numbers.items().stream().map(topic.partitions()::get).toList();
+        return visit.page("topics/topic", new Model(topic, numbers.with(shown), readers));
+    }
+
+    private static Readers readers(Visit visit, String topic) {
+        Partial<Group> found = new Groups(visit.client()).reading(topic);
+        List<Group> groups = found.items().stream()
+                .sorted(Comparator.comparingLong(group -> -Objects.requireNonNullElse(group.lag(), 0L)))
+                .limit(Paging.SIZE)
+                .toList();
+        return new Readers(groups, found.items().size(), found.isComplete());
+    }
+}
