@@ -49,8 +49,12 @@ final class ConsoleFixture implements AutoCloseable {
         if (secure) {
             CertificateAuthority authority = CertificateAuthority.create("CN=Test CA");
             String key = authority.issue("CN=node", List.of("127.0.0.1"), 1).pem();
-            properties.put("ssl.keystore.location", Files.writeString(dir.resolve("node.pem"), key).toString());
-            properties.put("ssl.truststore.location", Files.writeString(dir.resolve("ca.pem"), authority.pem()).toString());
+            properties.put(
+                    "ssl.keystore.location",
+                    Files.writeString(dir.resolve("node.pem"), key).toString());
+            properties.put(
+                    "ssl.truststore.location",
+                    Files.writeString(dir.resolve("ca.pem"), authority.pem()).toString());
             properties.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
             properties.put("sasl.scram.initial.users", "admin=secret,alice=wonder");
             properties.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
@@ -75,9 +79,11 @@ final class ConsoleFixture implements AutoCloseable {
 
     /** Returns a client with cookies of its own, which follows no redirects. */
     Visitor visitor(int port) throws IOException {
-        HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(new CookieManager());
+        HttpClient.Builder http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(new CookieManager());
         if (secure) {
-            http.sslContext(ClientKeys.load(Map.of("ssl.truststore.location", dir.resolve("ca.pem").toString())));
+            http.sslContext(ClientKeys.load(
+                    Map.of("ssl.truststore.location", dir.resolve("ca.pem").toString())));
         }
         return new Visitor(http.build(), (secure ? "https" : "http") + "://127.0.0.1:" + port);
     }
@@ -108,7 +114,8 @@ final class ConsoleFixture implements AutoCloseable {
         }
 
         private HttpResponse<String> send(HttpRequest.Builder request) {
-            return http.sendAsync(request.timeout(Duration.ofSeconds(60)).build(), HttpResponse.BodyHandlers.ofString()).join();
+            return http.sendAsync(request.timeout(Duration.ofSeconds(60)).build(), HttpResponse.BodyHandlers.ofString())
+                    .join();
         }
     }
 

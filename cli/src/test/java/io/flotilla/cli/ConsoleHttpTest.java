@@ -64,20 +64,26 @@ class ConsoleHttpTest {
 
     @Test
     void aTopicIsCreatedChangedTrimmedAndDeleted() {
-        assertThat(visitor.submit("/topics", "name=orders&partitions=1&settings=retention.ms%3D172800000").statusCode()).isEqualTo(303);
+        assertThat(visitor.submit("/topics", "name=orders&partitions=1&settings=retention.ms%3D172800000")
+                        .statusCode())
+                .isEqualTo(303);
         awaitPage("/topics/orders/partitions/0", "orders-0 is led by broker 1");
         awaitPage("/topics/orders/settings", "2 days");
         visitor.submit("/topics/orders/settings", "name=retention.ms&reset=yes");
         awaitPage("/topics/orders/settings", "7 days");
 
-        try (KafkaClient client = KafkaClient.connect("127.0.0.1:" + fixture.broker().address().getPort(), 30_000)) {
+        try (KafkaClient client =
+                KafkaClient.connect("127.0.0.1:" + fixture.broker().address().getPort(), 30_000)) {
             Traffic before = Traffic.read(client);
             visitor.submit("/topics/orders/records", "value=one");
             Traffic.Rates rates = Traffic.read(client).since(before).orElseThrow();
             assertThat(rates.producedRecordsPerSecond()).isPositive();
             assertThat(rates.commitSeconds(0.5)).isPresent();
         }
-        String trimmed = visitor.submit("/topics/orders/trim", "records=all&confirm=orders").headers().firstValue("location").orElseThrow();
+        String trimmed = visitor.submit("/topics/orders/trim", "records=all&confirm=orders")
+                .headers()
+                .firstValue("location")
+                .orElseThrow();
         assertThat(visitor.get(trimmed).body()).contains("Deleted the records of 1 offset.");
         assertThat(visitor.get(trimmed).body()).as("a reload").doesNotContain("Deleted the records");
 
@@ -87,7 +93,8 @@ class ConsoleHttpTest {
         assertThat(visitor.get("/topics?q=none").body()).contains("No topic matches");
         awaitPage("/", "Every broker is up");
 
-        assertThat(visitor.submit("/topics/orders/delete", "confirm=order").statusCode()).isEqualTo(400);
+        assertThat(visitor.submit("/topics/orders/delete", "confirm=order").statusCode())
+                .isEqualTo(400);
         assertThat(exists("orders")).isTrue();
         visitor.submit("/topics/orders/delete", "confirm=orders");
         Await.until("the topic is gone", () -> !exists("orders"));
@@ -96,10 +103,14 @@ class ConsoleHttpTest {
     @Test
     void onlyKnownHostNamesAreAnswered() throws IOException {
         for (String host : List.of("localhost:1", "127.0.0.1:1", "[::1]:1", "Console.Example")) {
-            assertThat(statusOf("GET /topics HTTP/1.1\r\nHost: " + host)).as(host).isEqualTo("200");
+            assertThat(statusOf("GET /topics HTTP/1.1\r\nHost: " + host))
+                    .as(host)
+                    .isEqualTo("200");
         }
         for (String host : List.of("other.example", "localhost.other.example", "127.0.0.1.other.example", "")) {
-            assertThat(statusOf("GET /topics HTTP/1.1\r\nHost: " + host)).as(host).isEqualTo("421");
+            assertThat(statusOf("GET /topics HTTP/1.1\r\nHost: " + host))
+                    .as(host)
+                    .isEqualTo("421");
         }
     }
 
@@ -108,10 +119,15 @@ class ConsoleHttpTest {
         String token = "&csrf=" + visitor.token("/new-topic");
 
         assertThat(visitor.post("/topics", "name=forged").statusCode()).isEqualTo(403);
-        assertThat(visitor.post("/topics", "name=forged&csrf=guess").statusCode()).isEqualTo(403);
-        assertThat(visitor.post("/topics", "name=forged" + token, "Origin", "http://other.example").statusCode()).isEqualTo(403);
+        assertThat(visitor.post("/topics", "name=forged&csrf=guess").statusCode())
+                .isEqualTo(403);
+        assertThat(visitor.post("/topics", "name=forged" + token, "Origin", "http://other.example")
+                        .statusCode())
+                .isEqualTo(403);
         assertThat(exists("forged")).isFalse();
-        assertThat(visitor.post("/topics", "name=genuine" + token, "Origin", visitor.origin()).statusCode()).isEqualTo(303);
+        assertThat(visitor.post("/topics", "name=genuine" + token, "Origin", visitor.origin())
+                        .statusCode())
+                .isEqualTo(303);
     }
 
     @Test
@@ -146,7 +162,9 @@ class ConsoleHttpTest {
         String tag = charts.headers().firstValue("etag").orElseThrow();
 
         assertThat(charts.body()).contains("uPlot");
-        assertThat(visitor.get("/assets/uPlot.iife.min.js", "If-None-Match", tag).statusCode()).isEqualTo(304);
+        assertThat(visitor.get("/assets/uPlot.iife.min.js", "If-None-Match", tag)
+                        .statusCode())
+                .isEqualTo(304);
         assertThat(visitor.get("/assets/../Console.class").statusCode()).isEqualTo(404);
     }
 
@@ -156,7 +174,8 @@ class ConsoleHttpTest {
 
         assertThat(statusOf("GET /topics?q=%zz" + host)).isEqualTo("400");
         assertThat(statusOf("DELETE /topics" + host)).isEqualTo("405");
-        assertThat(statusOf("POST /topics" + host + "\r\nContent-Length: " + (HttpServer.MAX_BODY_BYTES + 1))).isEqualTo("413");
+        assertThat(statusOf("POST /topics" + host + "\r\nContent-Length: " + (HttpServer.MAX_BODY_BYTES + 1)))
+                .isEqualTo("413");
     }
 
     @Test

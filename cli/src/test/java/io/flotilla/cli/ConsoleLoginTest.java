@@ -23,7 +23,9 @@ class ConsoleLoginTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         fixture = new ConsoleFixture(dir, true);
-        Await.until("the first users exist", () -> fixture.broker().image().scramUsers().credentials("alice").size() == 1);
+        Await.until(
+                "the first users exist",
+                () -> fixture.broker().image().scramUsers().credentials("alice").size() == 1);
         port = fixture.startConsole(Map.of());
     }
 
@@ -47,14 +49,18 @@ class ConsoleLoginTest {
         Visitor stranger = fixture.visitor(port);
 
         assertThat(location(stranger.get("/topics?q=a"))).isEqualTo("/login?next=%2Ftopics%3Fq%3Da");
-        assertThat(location(stranger.post("/topics", "name=x&csrf=" + stranger.token("/login")))).isEqualTo("/login");
-        assertThat(stranger.post("/login", ADMIN).statusCode()).as("without a token").isEqualTo(403);
+        assertThat(location(stranger.post("/topics", "name=x&csrf=" + stranger.token("/login"))))
+                .isEqualTo("/login");
+        assertThat(stranger.post("/login", ADMIN).statusCode())
+                .as("without a token")
+                .isEqualTo(403);
     }
 
     @Test
     void aLoginLeadsOnlyToOwnPagesAndEndsWithTheLogout() throws IOException {
         Visitor admin = fixture.visitor(port);
-        assertThat(location(admin.submit("/login", ADMIN + "&next=//other.example"))).isEqualTo("/");
+        assertThat(location(admin.submit("/login", ADMIN + "&next=//other.example")))
+                .isEqualTo("/");
         HttpResponse<String> login = admin.submit("/login", ADMIN + "&next=/topics");
         String cookie = login.headers().firstValue("set-cookie").orElseThrow();
 
@@ -62,7 +68,8 @@ class ConsoleLoginTest {
         assertThat(cookie).startsWith("__Host-").contains("HttpOnly", "Secure", "SameSite=Lax");
         assertThat(admin.get("/").body()).contains("Brokers");
         admin.submit("/logout", "");
-        assertThat(location(fixture.visitor(port).get("/", "Cookie", cookie.split(";", 2)[0]))).isEqualTo("/login");
+        assertThat(location(fixture.visitor(port).get("/", "Cookie", cookie.split(";", 2)[0])))
+                .isEqualTo("/login");
     }
 
     @Test
@@ -76,8 +83,10 @@ class ConsoleLoginTest {
         assertThat(alice.get("/").body()).contains("You may not see");
         assertThat(alice.get("/topics/payroll").statusCode()).isEqualTo(403);
         assertThat(alice.get("/topics/payroll/partitions/0").statusCode()).isEqualTo(403);
-        assertThat(alice.submit("/topics/payroll/delete", "confirm=payroll").statusCode()).isEqualTo(403);
-        assertThat(admin.post("/topics/payroll/delete", "confirm=payroll&csrf=" + alice.token("/new-topic")).statusCode())
+        assertThat(alice.submit("/topics/payroll/delete", "confirm=payroll").statusCode())
+                .isEqualTo(403);
+        assertThat(admin.post("/topics/payroll/delete", "confirm=payroll&csrf=" + alice.token("/new-topic"))
+                        .statusCode())
                 .isEqualTo(403);
         assertThat(fixture.broker().image().topic("payroll")).isNotNull();
     }
@@ -86,7 +95,8 @@ class ConsoleLoginTest {
     void afterFiveWrongPasswordsEvenTheRightOneMustWait() throws IOException {
         Visitor guesser = fixture.visitor(fixture.startConsole(Map.of()));
         for (int i = 0; i < 5; i++) {
-            assertThat(guesser.submit("/login", "user=admin&password=guess" + i).body()).contains("password is wrong");
+            assertThat(guesser.submit("/login", "user=admin&password=guess" + i).body())
+                    .contains("password is wrong");
         }
 
         assertThat(guesser.submit("/login", ADMIN).statusCode()).isEqualTo(429);

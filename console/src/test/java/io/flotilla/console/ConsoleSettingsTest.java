@@ -16,13 +16,16 @@ class ConsoleSettingsTest {
     private static final String SECRET = "inter.broker.secret=0123456789abcdef0123456789abcdef";
 
     private static Optional<ConsoleSettings> settings(String... lines) {
-        Map<String, String> properties = new HashMap<>(Map.of("node.id", "1", "listeners", "PLAINTEXT://127.0.0.1:9092"));
+        Map<String, String> properties =
+                new HashMap<>(Map.of("node.id", "1", "listeners", "PLAINTEXT://127.0.0.1:9092"));
         Stream.of(lines).map(line -> line.split("=", 2)).forEach(parts -> properties.put(parts[0], parts[1]));
         return ConsoleSettings.of(BrokerConfig.of(properties));
     }
 
     private static void refused(String why, String... lines) {
-        assertThatThrownBy(() -> settings(lines)).isInstanceOf(ConfigException.class).hasMessageContaining(why);
+        assertThatThrownBy(() -> settings(lines))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(why);
     }
 
     @Test
@@ -35,7 +38,8 @@ class ConsoleSettingsTest {
     void withoutALoginItStaysOnLoopbackUnlessToldOtherwise() {
         String permission = "console.allow.unauthenticated.remote.access=true";
 
-        assertThat(settings("console.listener=127.0.0.1:9744").orElseThrow().url()).isEqualTo("http://127.0.0.1:9744");
+        assertThat(settings("console.listener=127.0.0.1:9744").orElseThrow().url())
+                .isEqualTo("http://127.0.0.1:9744");
         refused(permission, "console.listener=0.0.0.0:9744");
         refused(permission, "console.listener=:9744");
         refused(permission, "console.listener=192.0.2.1:9744");
