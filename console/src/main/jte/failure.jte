@@ -7,6 +7,7 @@
     <p>@template.ui.prose(text = model.text())</p>
     <p>
       @if(model.status() == 503)<a class="button" href="">Try again</a>@endif
+      @if(visit.path().startsWith("/topics/"))<a class="button" href="/topics">Show all topics</a>@endif
       <a class="button" href="/">Go to the overview</a>
     </p>
   </div>

@@ -13,7 +13,7 @@
   <section class="card">
     <header><h2>${cluster.tone().equals("ok") ? "In progress" : "Needs attention"}</h2></header>
     @for(Finding finding : cluster.health().findings())
-      !{var partitions = ClusterSummary.explainedBy(finding); int shown = Math.min(partitions.size(), 6);}
+      !{var partitions = ClusterSummary.explainedBy(finding); int shown = Math.min(partitions.size(), 4);}
       <div class="finding">
         <span class="badge ${ClusterSummary.tone(finding)}">${finding.severity().name().toLowerCase(java.util.Locale.ROOT)}</span>
         <div>

@@ -25,7 +25,7 @@ class ConsoleLoginTest {
         fixture = new ConsoleFixture(dir, true);
         Await.until(
                 "the first users exist",
-                () -> fixture.broker().image().scramUsers().credentials("alice").size() == 1);
+                () -> fixture.broker().image().scramUsers().isInitialized());
         port = fixture.startConsole(Map.of());
     }
 

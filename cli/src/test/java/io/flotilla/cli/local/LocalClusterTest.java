@@ -133,7 +133,7 @@ class LocalClusterTest {
         assertThat(cluster.brokers().get(0).problems())
                 .singleElement()
                 .asString()
-                .startsWith(file + ":10: unknown");
+                .startsWith(file + ":11: unknown");
         assertThat(cluster.running()).hasSize(2);
 
         cluster.stop(TIMEOUT_MS, broker -> {});

@@ -58,6 +58,12 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
         restartTimeout();
     }
 
+    /** Netty answers some requests itself, such as oversized ones; those answers must not pile up either. */
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        channel.config().setAutoRead(channel.isWritable());
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("Closing the console connection with {}", channel.remoteAddress(), cause);

@@ -29,14 +29,10 @@ public final class Refusal extends RuntimeException {
 
     /** Translates a failure of the cluster. */
     static Refusal of(ClientException failure) {
-        int status;
-        if (failure.isDenial()) {
-            status = 403;
-        } else if (failure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-            status = 404;
-        } else {
-            status = failure.retriable() ? 503 : 400;
+        if (failure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            return notFound("There is no such topic or partition. It may have been deleted.");
         }
+        int status = failure.isDenial() ? 403 : failure.retriable() ? 503 : 400;
         return new Refusal(status, Formats.sentence(String.valueOf(failure.getMessage())));
     }
 

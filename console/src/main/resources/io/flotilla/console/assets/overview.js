@@ -26,6 +26,11 @@ function color(name) {
   return getComputedStyle(source).outlineColor;
 }
 
+function timeRange(times) {
+  const end = times.at(-1) ?? Date.now() / 1000;
+  return [Math.min(times[0] ?? end, end - MIN_WINDOW_SECONDS), end];
+}
+
 function create(chart) {
   const element = document.getElementById(chart.id);
   const axis = {stroke: color("muted"), font: `11px ${getComputedStyle(source).fontFamily}`, ticks: {show: false}};
@@ -33,23 +38,24 @@ function create(chart) {
   return new uPlot({
     width: element.clientWidth,
     height: HEIGHT,
-    padding: [8, 12, 0, 0],
+    padding: [8, 22, 0, 0],
     cursor: {y: false, drag: {x: false}, sync: {key: "traffic"}},
     legend: {markers: {width: 0, fill: (plot, i) => plot.series[i].stroke?.(plot, i)}},
     scales: {
-      x: {range: (_, min, max) => [Math.min(min, max - MIN_WINDOW_SECONDS), max]},
+      x: {range: plot => timeRange(plot.data[0])},
       y: {range: (_, __, max) => [0, Math.max(max * 1.15, chart.floor)]},
     },
     axes: [
-      {...axis, size: 24, space: 80, grid: {show: false}, values: (_, ticks) => ticks.map(clock)},
-      {...axis, size: 56, incrs: chart.steps, grid: {stroke: color("line"), width: 1}, values: (_, ticks) => ticks.map(chart.format)},
+      {...axis, size: 26, gap: 10, space: 80, grid: {show: false}, values: (_, ticks) => ticks.map(clock)},
+      {...axis, size: 60, incrs: chart.steps, grid: {stroke: color("line"), width: 1}, values: (_, ticks) => ticks.map(chart.format)},
     ],
     series: [{}, ...chart.series.map(([label, , tone]) => ({
       label,
       stroke: color(tone),
       fill: color(tone).replace(")", ", 0.08)"),
       width: 1.75,
-      points: {show: false},
+      // A sample between two gaps has no line.
+      points: {show: chart.id === "latency", size: 3, width: 0, fill: color(tone)},
       // Without the cursor, the legend shows the newest value.
       value: (plot, value, i, index) => {
         const shown = index == null ? plot.data[i]?.at(-1) : value;
