@@ -5,7 +5,7 @@ import io.flotilla.log.remote.format.Block;
 import io.flotilla.log.remote.format.ObjectIndex;
 import java.util.List;
 
-/** The blocks of an object that one request downloads: those that start in the same stretch of the object. */
+/** The blocks of an object that are downloaded and kept together: those that start in the same stretch of the object. */
 record Chunk(RemoteObject object, List<Block> blocks) {
     /** The chunk that holds an offset of the object. */
     static Chunk at(RemoteObject object, ObjectIndex index, long offset, int chunkBytes) {

@@ -74,9 +74,9 @@ final class ChunkBuffer {
         return usedBytes.get();
     }
 
-    /** Whether a chunk that nobody waits for yet would leave half the memory to readers that do wait. */
-    boolean hasRoomToReadAhead(Chunk chunk) {
-        return waiting.isEmpty() && usedBytes() - passedBytes + chunk.bytes() <= capacity / 2;
+    /** Whether bytes that nobody waits for yet would leave half the memory to readers that do wait. */
+    boolean hasRoomToReadAhead(long bytes) {
+        return waiting.isEmpty() && usedBytes() - passedBytes + bytes <= capacity / 2;
     }
 
     /** Completes when there is memory for a chunk, in the order of the calls. Then call {@link #put} or {@link #cancel}. */

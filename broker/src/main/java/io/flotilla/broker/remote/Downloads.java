@@ -6,6 +6,7 @@ import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,6 +56,10 @@ final class Downloads {
         return pending.size();
     }
 
+    boolean isPending(Object key) {
+        return pending.containsKey(key);
+    }
+
     /**
      * Starts a download unless one with an equal key is pending.
      *
@@ -70,23 +75,38 @@ final class Downloads {
         if (earlier != null) {
             return earlier;
         } else if (loop.inEventLoop()) {
-            run(key, work, done);
+            run(List.of(key), work, done);
         } else {
-            loop.execute(() -> run(key, work, done));
+            loop.execute(() -> run(List.of(key), work, done));
         }
         return done;
     }
 
-    private void run(Object key, Function<Caller, CompletableFuture<?>> work, CompletableFuture<Void> done) {
+    /** Starts one download for several keys, of which nobody waits for any yet. On the loop. */
+    void startAll(List<?> keys, Function<Caller, CompletableFuture<?>> work) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        // A reader on another thread may take a key at any time, and then downloads that part itself.
+        List<?> taken = keys.stream()
+                .filter(key -> pending.putIfAbsent(key, done) == null)
+                .toList();
+        if (taken.size() == keys.size()) {
+            run(keys, work, done);
+        } else {
+            taken.forEach(pending::remove);
+            done.complete(null);
+        }
+    }
+
+    private void run(List<?> keys, Function<Caller, CompletableFuture<?>> work, CompletableFuture<Void> done) {
         EventLoop.Timer timeout =
                 loop.schedule(() -> fail(done, unavailable("No answer within " + timeoutMs + " ms")), timeoutMs);
         var unused = work.apply(new Calls(done)).whenComplete((result, failure) -> {
             timeout.cancel();
             if (failure == null) {
-                pending.remove(key);
+                keys.forEach(pending::remove);
                 done.complete(null);
             } else {
-                loop.schedule(() -> pending.remove(key), RETRY_MS);
+                loop.schedule(() -> keys.forEach(pending::remove), RETRY_MS);
                 fail(
                         done,
                         failure instanceof CompletionException && failure.getCause() != null

@@ -14,7 +14,6 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectIndex;
 import io.flotilla.log.remote.format.ObjectReader;
 import io.netty.buffer.ByteBufAllocator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -25,21 +24,17 @@ public final class RemoteReads {
 
     private static final int MIN_CHUNKS_IN_BUFFER = 16;
 
-    /** In chunks. Read-ahead starts with one and doubles while a reader goes on, so a single fetch downloads little. */
-    private static final int MAX_READ_AHEAD = 8;
-
     private static final long INDEX_CACHE_BYTES = 16 << 20;
 
     private final EventLoop loop;
     private final ByteBufAllocator allocator;
     private final RemoteReadMetrics metrics;
-    private final ObjectReader reader;
     private final ObjectIndexes indexes;
     private final ChunkBuffer buffer;
     private final Downloads downloads;
+    private final ChunkLoader loader;
     private final RemoteTimeSearch search;
     private final int chunkBytes;
-    private final int threads;
 
     private RemoteReads(ObjectStore store, BrokerConfig config, Environment environment, RemoteReadMetrics metrics) {
         Scheduler scheduler = environment.scheduler();
@@ -47,9 +42,9 @@ public final class RemoteReads {
         this.loop = scheduler.loop(scheduler.loops() - 1);
         this.allocator = environment.allocator();
         this.metrics = metrics;
-        this.threads = config.get(RemoteStorageProperties.READER_THREADS);
+        int threads = config.get(RemoteStorageProperties.READER_THREADS);
         this.chunkBytes = (int) Math.min(MAX_CHUNK_BYTES, bufferBytes / MIN_CHUNKS_IN_BUFFER);
-        this.reader = new ObjectReader(store);
+        ObjectReader reader = new ObjectReader(store);
         this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
         this.buffer = new ChunkBuffer(bufferBytes, loop, environment.clock());
         this.downloads = new Downloads(
@@ -58,6 +53,7 @@ public final class RemoteReads {
                 config.get(RemoteStorageProperties.READ_TIMEOUT_MS),
                 metrics,
                 new LogThrottle(environment.clock()));
+        this.loader = new ChunkLoader(reader, indexes, buffer, downloads, chunkBytes, metrics.downloadedBytes());
         this.search = new RemoteTimeSearch(reader, indexes, metrics.downloadedBytes());
         metrics.pending().follow(downloads::pending);
         metrics.bufferBytes().follow(buffer::usedBytes);
@@ -92,13 +88,13 @@ public final class RemoteReads {
                 boolean passed = selection.nextOffset() >= Math.min(chunk.endOffset(), range.toOffset());
                 loop.execute(() -> {
                     buffer.used(chunk, passed);
-                    readAhead(
+                    loader.readAhead(
                             new RemoteRange(range.manifest(), chunk.endOffset(), range.toOffset()), entry.readAhead());
                 });
             } else if (selection.nextOffset() > range.fromOffset()) {
                 break;
             } else {
-                CompletableFuture<Void> download = chunk == null ? downloadIndex(object) : download(chunk, 1);
+                CompletableFuture<Void> download = chunk == null ? loader.loadIndex(object) : loader.load(chunk);
                 return download.isCompletedExceptionally()
                         ? new ReadResult.StoreUnavailable()
                         : new ReadResult.Downloading(download);
@@ -106,53 +102,6 @@ public final class RemoteReads {
         }
         metrics.servedBytes().add(selection.bytes());
         return selection.toResult(allocator);
-    }
-
-    /** Downloads the first chunks of a range while threads and memory are idle. A missing index counts as a chunk. */
-    private void readAhead(RemoteRange range, int chunks) {
-        List<RemoteObject> objects = range.objects();
-        long offset = range.fromOffset();
-        int number = 0;
-        for (int left = chunks; left > 0 && number < objects.size() && downloads.pending() < threads; left--) {
-            RemoteObject object = objects.get(number);
-            ObjectIndex index = indexes.getIfPresent(object);
-            if (index == null) {
-                var unused = downloadIndex(object);
-                offset = object.endOffset();
-            } else {
-                Chunk chunk = Chunk.at(object, index, offset, chunkBytes);
-                if (buffer.get(chunk) == null && buffer.hasRoomToReadAhead(chunk)) {
-                    var unused = download(chunk, Math.min(MAX_READ_AHEAD, 2 * chunks));
-                }
-                offset = chunk.endOffset();
-            }
-            if (offset >= Math.min(object.endOffset(), range.toOffset())) {
-                number++;
-            }
-        }
-    }
-
-    private CompletableFuture<Void> downloadIndex(RemoteObject object) {
-        return downloads.start(object, store -> store.call(() -> indexes.get(object)));
-    }
-
-    private CompletableFuture<Void> download(Chunk chunk, int readAhead) {
-        return downloads.start(chunk, store -> {
-            if (buffer.get(chunk) != null) {
-                // Another download of it ended after the reader had looked.
-                return CompletableFuture.completedFuture(null);
-            }
-            return buffer.reserve(chunk)
-                    .thenCompose(reserved -> store.call(() -> reader.blocks(chunk.object(), chunk.blocks())))
-                    .whenComplete((bytes, failure) -> {
-                        if (failure == null) {
-                            metrics.downloadedBytes().add(chunk.bytes());
-                            buffer.put(chunk, new ChunkBuffer.Entry(bytes, readAhead));
-                        } else {
-                            buffer.cancel(chunk);
-                        }
-                    });
-        });
     }
 
     /** Finds the range's first record with this timestamp or a later one. Completes on any thread; fails if the store does. */

@@ -95,7 +95,9 @@ class RemoteReadsTest {
             offset = next;
         }
         assertThat(waits).as("for the first index and the first chunk").isEqualTo(2);
-        assertThat(store.gets).isEqualTo(20 + 100);
+        assertThat(RemoteReadMetrics.in(metrics).downloadedBytes().value())
+                .isEqualTo(objects.stream().mapToLong(RemoteObject::size).sum());
+        assertThat(store.gets).as("most requests get several of the 100 chunks").isLessThan(20 + 50);
     }
 
     @Test
