@@ -7,13 +7,13 @@
   @if(!model.isMissing())
     <section class="card">
       @if(model.get().total() > 0)
-        <div class="table"><table>
+        <div class="table"><table class="tight">
           <thead><tr><th>Applies to</th><th>Quota</th><th class="num">Limit</th><th><span class="hidden-label">Actions</span></th></tr></thead>
           <tbody>
           @for(Row row : model.get().items())
             <tr>
               <td class="wrap">${row.quota().whom()}</td>
-              <td class="mono">${row.quota().key()}</td>
+              <td class="mono wrap">${row.quota().key()}</td>
               <td class="num">${row.limit()}</td>
               <td class="num">@if(!visit.readOnly())<a href="/quotas/delete${row.quota().query()}">Delete</a>@endif</td>
             </tr>

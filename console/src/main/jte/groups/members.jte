@@ -1,4 +1,5 @@
 @import io.flotilla.client.Group
+@import io.flotilla.console.groups.GroupPages
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Group model
@@ -12,7 +13,7 @@
         @for(Group.Member member : paging.items())
           <tr>
             <td class="wrap"><bdi>${member.clientId()}</bdi> @if(member.instanceId() != null)<span class="muted">instance <bdi>${member.instanceId()}</bdi></span>@endif</td>
-            <td class="wide-only">${member.host()}</td>
+            <td class="wide-only">${GroupPages.host(member)}</td>
             <td class="wrap wide-only mono muted">${member.id()}</td>
             <td class="wrap">@template.ui.partitions(partitions = member.assignment())</td>
           </tr>

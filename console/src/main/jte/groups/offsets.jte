@@ -19,7 +19,7 @@
     @if(!trend.samples().isEmpty())
       <section class="card">
         <header><h2>Lag</h2>
-          <span class="muted">@if(trend.isKnown())The last ${Amounts.duration(Duration.ofMillis(trend.spanMillis()))}, from 0 to ${Formats.number(trend.highest())}@else Measured while this page is open@endif</span>
+          <span class="muted">@if(trend.isKnown())The last ${Amounts.duration(Duration.ofMillis(trend.spanMillis()))}, at most ${Formats.number(trend.highest())}@else Measured while this page is open@endif</span>
         </header>
         <div class="body lag-chart">@if(trend.isKnown())@template.groups.line(trend = trend)@endif</div>
       </section>
@@ -45,7 +45,7 @@
               <td class="num">@if(progress.end() == null)<span class="badge warn">No leader</span>@else${Formats.number(progress.lag())}@endif</td>
               <td class="wrap wide-only">
                 @if(progress.members().size() == 1)
-                  <bdi>${progress.members().get(0).clientId()}</bdi> <span class="muted">${progress.members().get(0).host()}</span>
+                  <bdi>${progress.members().get(0).clientId()}</bdi> <span class="muted">${GroupPages.host(progress.members().get(0))}</span>
                 @else
                   <span class="muted">${progress.members().isEmpty() ? "Nobody" : Formats.count(progress.members().size(), "member")}</span>
                 @endif

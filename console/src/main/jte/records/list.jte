@@ -9,7 +9,7 @@
   @if(tail)<script type="module" src="/assets/tail.js"></script>@endif
 `, content = @`
   <form class="toolbar" method="get" action="${visit.path()}">
-    <label>Search <input type="search" name="q" value="${visit.text("q")}" maxlength="200" placeholder="Exact text in keys, values, headers"></label>
+    <label>Search <input type="search" name="q" value="${visit.text("q")}" maxlength="200" placeholder="In keys, values and headers"></label>
     @if(tail)
       <input type="hidden" name="tail" value="1">
     @else
@@ -22,7 +22,11 @@
     <button>Show</button>
   </form>
   @if(model.failed())
-    <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = model.problem())</p>
+    <div class="stack">
+      <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = model.problem())</p>
+      <%-- A user may have the right to write but not to read. --%>
+      @if(!visit.readOnly())<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
+    </div>
   @else
     @template.records.results(visit = visit, listing = model.get(), tail = tail)
   @endif

@@ -9,7 +9,7 @@
 <div id="gaps">
   @if(!page.unavailable().isEmpty())
     <p class="notice warn"><strong>Some records are missing.</strong>
-      No leader answered for ${page.unavailable().size() == 1 ? "partition" : "partitions"}
+      No leader answered in time for ${page.unavailable().size() == 1 ? "partition" : "partitions"}
       @for(int partition : page.unavailable())<a href="${Links.partition(topic, partition)}">${partition}</a>${partition == page.unavailable().last() ? "." : ","} @endfor
     </p>
   @endif
@@ -20,14 +20,15 @@
 </div>
 <section class="card">
   <header class="records-head">
-    @if(tail)
-      <h2><span class="badge ok">Live</span> New records appear at the top</h2>
-      <a class="button push" href="${visit.link("tail", "")}">Stop</a>
-    @else
-      <h2>${listing.summary(search)}</h2>
-      <a class="button push" href="${visit.link("tail", "1", "from", "", "at", "", "after", "", "before", "")}">Live tail</a>
-    @endif
-    @if(!visit.readOnly())<a class="button primary" href="${visit.path()}/new">Produce</a>@endif
+    <h2>${tail ? "Live tail, newest first" : listing.summary(search)}</h2>
+    <div class="row">
+      @if(tail)
+        <a class="button" href="${visit.link("tail", "")}">Leave the tail</a>
+      @else
+        <a class="button" href="${visit.link("tail", "1", "from", "", "at", "", "after", "", "before", "")}">Live tail</a>
+      @endif
+      @if(!visit.readOnly())<a class="button primary" href="${visit.path()}/new">Produce</a>@endif
+    </div>
   </header>
   <ol class="records" id="records" data-poll="${tail ? listing.poll(visit) : null}">
     @for(Found found : page.found())

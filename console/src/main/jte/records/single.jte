@@ -8,7 +8,7 @@
   <section class="card">
     <header class="records-head">
       <h2>Partition ${found.partition()} · offset ${Formats.number(found.offset())}</h2>
-      <form class="push" method="get" action="${visit.path()}">
+      <form method="get" action="${visit.path()}">
         <label class="check">Format @template.ui.select(visit = visit, name = "format", submit = true, options = List.of("json", "JSON", "text", "Text", "hex", "Hex"))</label>
       </form>
       <a class="button" href="${Links.topic(topic)}/records?from=offset&amp;at=${found.offset()}&amp;partition=${found.partition()}">Read on from here</a>

@@ -66,6 +66,10 @@ public record Acl(
             throw Refusal.badInput("An ACL needs a user, the name of a resource and at least one operation.");
         }
         String host = visit.text("host").strip();
+        if (!host.matches("\\*?|[\\d.]+|[\\p{XDigit}.]*:[\\p{XDigit}:.]+")) {
+            // The broker would store it, and no client would ever match.
+            throw Refusal.badInput("'" + host + "' is not an IP address. ACLs do not match host names.");
+        }
         return visit.texts("operation").stream()
                 .map(operation -> new Acl(
                         user.startsWith("User:") ? user : "User:" + user,

@@ -44,6 +44,11 @@ public final class GroupPages {
         return (group.lag() != null && group.lacksEnds() ? "≥ " : "") + Formats.number(group.lag());
     }
 
+    /** Writes a member's address without the slash that the protocol puts before it. */
+    public static String host(Group.Member member) {
+        return member.host().replaceFirst("^/", "");
+    }
+
     static Group find(Visit visit) {
         String id = visit.text("id");
         return new Groups(visit.client())

@@ -41,7 +41,7 @@ public record Trend(List<Sample> samples) {
         return change() > 0 ? "warn" : change() < 0 ? "ok" : "";
     }
 
-    /** Returns a text such as {@code Rising by 12/s}. */
+    /** Returns a text such as {@code Rising 12/s}. */
     public String words() {
         if (change() == 0) {
             return "Steady";
@@ -50,7 +50,7 @@ public record Trend(List<Sample> samples) {
         String rate = perSecond >= 1
                 ? Formats.number(Math.round(perSecond)) + "/s"
                 : Math.max(1, Math.round(perSecond * 60)) + "/min";
-        return (change() > 0 ? "Rising by " : "Falling by ") + rate;
+        return (change() > 0 ? "Rising " : "Falling ") + rate;
     }
 
     private long change() {

@@ -38,9 +38,13 @@ public final class RecordPages {
     public record Single(Found found, Rendering rendering) {}
 
     public static void addTo(Router router) {
-        router.get("/topics/{topic}/records", visit -> visit.page("records/list", Attempt.of(() -> list(visit))));
+        router.get("/topics/{topic}/records", RecordPages::page);
         router.get("/topics/{topic}/records/{partition}/{offset}", RecordPages::single);
         ProduceForm.addTo(router);
+    }
+
+    private static Response page(Visit visit) {
+        return visit.page("records/list", Attempt.of(() -> list(visit)).requireFound());
     }
 
     private static Listing list(Visit visit) {

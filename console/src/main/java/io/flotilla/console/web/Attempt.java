@@ -7,36 +7,42 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a form that only reads. Its page shows a problem under the form, so that the user can correct what was typed.
- *
- * @param result null if there is a problem
- * @param problem a sentence; empty if there is a result
+ * Exactly one of the two components is null.
  */
-public record Attempt<T>(@Nullable T result, String problem) {
-    /** Runs the form's query. Only a failed login, or something that does not exist, ends the request. */
+public record Attempt<T>(@Nullable T result, @Nullable Refusal refusal) {
+    /** Runs the form's query. Only a failed login ends the request. */
     public static <T> Attempt<T> of(Supplier<T> query) {
-        Refusal refusal;
         try {
-            return new Attempt<>(query.get(), "");
+            return new Attempt<>(query.get(), null);
         } catch (Refusal e) {
-            refusal = e;
+            return new Attempt<>(null, e);
         } catch (ClientException e) {
             if (e.isAuthenticationFailure()) {
                 throw e;
             }
-            refusal = Refusal.of(e);
+            return new Attempt<>(null, Refusal.of(e));
         }
-        if (refusal.status() == 404) {
+    }
+
+    /** Ends the request if what the page is about does not exist. */
+    public Attempt<T> requireFound() {
+        if (refusal != null && refusal.status() == 404) {
             throw refusal;
         }
-        return new Attempt<>(null, refusal.text());
+        return this;
     }
 
     public boolean failed() {
-        return result == null;
+        return refusal != null;
     }
 
     /** Returns the result, which must exist. */
     public T get() {
-        return Objects.requireNonNull(result, problem);
+        return Objects.requireNonNull(result);
+    }
+
+    /** Returns why it failed, in a sentence; empty if it did not. */
+    public String problem() {
+        return refusal == null ? "" : refusal.text();
     }
 }

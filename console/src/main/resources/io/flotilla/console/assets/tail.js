@@ -7,6 +7,8 @@ const MAX_SHOWN = 200;
 
 const list = document.getElementById("records");
 const stale = document.getElementById("stale");
+const pause = document.getElementById("pause");
+pause.hidden = !list;
 
 async function poll() {
   const html = await request(list.dataset.poll);
@@ -29,7 +31,7 @@ while (list) {
   await new Promise(resolve => setTimeout(resolve, Math.max(INTERVAL_MS, 2 * tookMs)));
   const start = performance.now();
   try {
-    if (!document.hidden) await poll();
+    if (!document.hidden && pause.ariaPressed !== "true") await poll();
     stale.hidden = true;
   } catch (error) {
     stale.textContent = `The tail is interrupted, and keeps trying. ${error.message}`;

@@ -16,11 +16,15 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.support.ui.ExpectedConditions;
+import org.openqa.selenium.support.ui.FluentWait;
+import org.openqa.selenium.support.ui.Select;
 import org.openqa.selenium.support.ui.WebDriverWait;
 
 /** Headless Chromium from the PATH. Both programs are named explicitly, so Selenium never downloads anything. */
 final class Browser implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration POLL = Duration.ofMillis(50);
 
     private final WebDriver driver;
 
@@ -79,6 +83,20 @@ final class Browser implements AutoCloseable {
         field.sendKeys(text);
     }
 
+    /** Picks an option of a select by its label. */
+    void choose(String name, String label) {
+        new Select(find("select[name='" + name + "']")).selectByVisibleText(label);
+    }
+
+    /** Presses the button with this label, and waits for the page that follows. */
+    void submit(String label) {
+        WebElement button = await(page -> page.findElement(By.xpath("//button[normalize-space()='" + label + "']")));
+        button.click();
+        waiting()
+                .withMessage(() -> "a new page after '" + label + "' in: " + text())
+                .until(ExpectedConditions.stalenessOf(button));
+    }
+
     /** Clicks the link or button with this label. */
     void click(String label) {
         await(page -> {
@@ -90,8 +108,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits until the page shows a text. */
     void awaitText(String text) {
-        new WebDriverWait(driver, PATIENCE)
-                .ignoring(WebDriverException.class)
+        waiting()
                 .withMessage(() -> "'" + text + "' in: " + text())
                 .until(page -> text().contains(text));
     }
@@ -102,9 +119,12 @@ final class Browser implements AutoCloseable {
     }
 
     private <T> T await(Function<WebDriver, T> condition) {
-        return new WebDriverWait(driver, PATIENCE)
-                .ignoring(WebDriverException.class)
+        return waiting()
                 .until(condition);
+    }
+
+    private FluentWait<WebDriver> waiting() {
+        return new WebDriverWait(driver, PATIENCE, POLL).ignoring(WebDriverException.class);
     }
 
     @Override
