@@ -25,13 +25,15 @@ public final class RecordBrowser {
     private static final int MIN_FETCH_BYTES = 64 << 10;
     private static final int MAX_FETCH_BYTES = 1 << 20;
 
-    private final long startNanos = System.nanoTime();
     private final KafkaClient client;
     private final String topic;
     private final RecordQuery query;
     private final TopicDirectory directory;
     private final SortedSet<Integer> unavailable = new TreeSet<>();
     private long bytesRead;
+
+    /** When the fetches began. The lookups do not count, or one broker that hangs would leave no time for the others. */
+    private long startNanos;
 
     /**
      * What one page found.
@@ -85,6 +87,7 @@ public final class RecordBrowser {
     private Page page(List<PartitionScan> scans, Map<Integer, Long> earlier) {
         SortedMap<Integer, Long> began = positions(scans, earlier);
         long before = remaining(scans);
+        startNanos = System.nanoTime();
         List<Found> found = merge(scans);
         long after = remaining(scans);
         return new Page(found, began, positions(scans, earlier), before - after, after, unavailable);
@@ -187,10 +190,9 @@ public final class RecordBrowser {
         }
     }
 
-    /** A page always reads something, however long the lookups before it took. */
     private boolean withinLimits() {
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        return bytesRead == 0 || (bytesRead < query.maxBytes() && elapsedMs < query.maxMillis());
+        return bytesRead < query.maxBytes() && elapsedMs < query.maxMillis();
     }
 
     private static SortedMap<Integer, Long> positions(List<PartitionScan> scans, Map<Integer, Long> earlier) {
