@@ -23,7 +23,9 @@ public record Listing(Page page, boolean forward, Rendering rendering, List<Inte
     public String summary(boolean search) {
         String order = forward ? "oldest first" : "newest first";
         if (!search) {
-            return page.found().isEmpty() ? "Records" : Formats.count(page.found().size(), "record") + ", " + order;
+            return page.found().isEmpty()
+                    ? "Records"
+                    : Formats.count(page.found().size(), "record") + ", " + order;
         }
         int matches = page.found().size();
         return "%s in %s, %s"

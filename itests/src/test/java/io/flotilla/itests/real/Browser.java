@@ -108,9 +108,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits until the page shows a text. */
     void awaitText(String text) {
-        waiting()
-                .withMessage(() -> "'" + text + "' in: " + text())
-                .until(page -> text().contains(text));
+        waiting().withMessage(() -> "'" + text + "' in: " + text()).until(page -> text().contains(text));
     }
 
     /** Returns the visible text of the page. */
@@ -119,8 +117,7 @@ final class Browser implements AutoCloseable {
     }
 
     private <T> T await(Function<WebDriver, T> condition) {
-        return waiting()
-                .until(condition);
+        return waiting().until(condition);
     }
 
     private FluentWait<WebDriver> waiting() {

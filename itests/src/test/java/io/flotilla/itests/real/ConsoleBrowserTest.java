@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.openqa.selenium.By;
@@ -93,7 +94,9 @@ class ConsoleBrowserTest {
         browser.submit("Produce");
         ConsumerRecord<String, String> produced = clients.consume("orders", 1).get(0);
         assertThat(produced.key()).isEqualTo("order-1");
-        assertThat(produced.headers().lastHeader("source").value()).asString(UTF_8).isEqualTo("console");
+        assertThat(produced.headers().lastHeader("source").value())
+                .asString(UTF_8)
+                .isEqualTo("console");
 
         TopicPartition partition = new TopicPartition("orders", produced.partition());
         clients.produce(partition, Clients.numbered("filler-", 70));
@@ -203,6 +206,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    @Tag("full")
     void setsAndDeletesAQuotaAndAnAcl() throws Exception {
         browser.open(console + "/quotas");
         browser.type("user", "bob");
@@ -213,7 +217,9 @@ class ConsoleBrowserTest {
         browser.type("confirm", "bob");
         browser.submit("Delete quota");
         try (Admin admin = clients.admin()) {
-            assertThat(Clients.get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())).isEmpty();
+            assertThat(Clients.get(
+                            admin.describeClientQuotas(ClientQuotaFilter.all()).entities()))
+                    .isEmpty();
         }
 
         allowAliceToRead("Topic", "obsolete");
@@ -226,6 +232,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    @Tag("full")
     void aReadOnlyConsoleOffersNoChanges() throws Exception {
         topicWithGroup("archive", "archivist");
         logIn(readOnlyConsole, "admin");
@@ -242,7 +249,8 @@ class ConsoleBrowserTest {
     void showsThatABrokerIsDownAndWhatIsLeft() throws Exception {
         try (Admin admin = clients.admin()) {
             Map<Integer, List<Integer>> replicas = Map.of(0, List.of(1), 1, List.of(3));
-            Clients.get(admin.createTopics(List.of(new NewTopic("single", replicas))).all());
+            Clients.get(admin.createTopics(List.of(new NewTopic("single", replicas)))
+                    .all());
         }
         clients.produce(new TopicPartition("single", 0), "still there");
         clients.produce(new TopicPartition("single", 1), "out of reach");
@@ -278,7 +286,8 @@ class ConsoleBrowserTest {
         clients.createTopic(topic, 1);
         clients.produce(partition, Clients.numbered(topic + "-", 3));
         try (Admin admin = clients.admin()) {
-            Clients.get(admin.alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(3))).all());
+            Clients.get(admin.alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(3)))
+                    .all());
         }
         return partition;
     }
