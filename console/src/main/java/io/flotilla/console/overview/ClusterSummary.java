@@ -8,6 +8,7 @@ import io.flotilla.console.web.Formats;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeBalanceResponse;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -119,11 +120,13 @@ public record ClusterSummary(
         };
     }
 
-    /** Returns the partitions whose pages explain a finding. */
+    /** Returns the partitions whose pages explain a finding, those of users' topics first. */
     public static List<String> explainedBy(Finding finding) {
         return finding.kind() == Finding.Kind.METADATA_LEADERLESS
                 ? List.of("__cluster_metadata-0")
-                : finding.partitions();
+                : finding.partitions().stream()
+                        .sorted(Comparator.comparing(name -> name.startsWith("__")))
+                        .toList();
     }
 
     /** Returns the first moves in progress. */

@@ -132,15 +132,15 @@ pause.addEventListener("click", () => {
 
 async function follow() {
   const regions = () => [...document.querySelectorAll("[data-live]")];
-  let tookMs = 0;
+  let tookMs = [0, 0];
   while (regions().length > 0) {
     pause.hidden = false;
-    // A page that is costly to build is reloaded less often.
-    const waitMs = Math.max(5 * tookMs, Math.min(...regions().map(region => Number(region.dataset.live))));
+    // A page that is costly to build is reloaded less often. One slow answer does not count.
+    const waitMs = Math.max(5 * Math.min(...tookMs), Math.min(...regions().map(region => Number(region.dataset.live))));
     await new Promise(resolve => setTimeout(resolve, Math.min(waitMs, 15_000)));
     const start = performance.now();
     if (!document.hidden && pause.ariaPressed !== "true") await refresh(regions());
-    tookMs = performance.now() - start;
+    tookMs = [tookMs[1], performance.now() - start];
   }
   pause.hidden = true;
 }

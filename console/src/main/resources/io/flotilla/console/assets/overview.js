@@ -12,11 +12,13 @@ function bytes(value) {
   return `${short.format(value / 1024 ** unit)} ${["B", "KiB", "MiB", "GiB"][unit]}`;
 }
 
+const millis = value => (value < 1000 ? `${short.format(value)} ms` : `${short.format(value / 1000)} s`);
+
 const CHARTS = [
   {id: "bytes", floor: 1024, steps: Array.from({length: 40}, (_, i) => 2 ** i), format: bytes, suffix: "/s",
     series: [["Produced", 1, "accent"], ["Consumed", 2, "info"]]},
   {id: "records", floor: 10, format: compact.format, suffix: "/s", series: [["Produced", 3, "accent"]]},
-  {id: "latency", floor: 1, format: value => `${short.format(value)} ms`, suffix: "",
+  {id: "latency", floor: 1, format: millis, suffix: "",
     series: [["Median", 4, "accent"], ["99th percentile", 5, "info"]]},
 ];
 
@@ -29,6 +31,12 @@ function color(name) {
 function timeRange(times) {
   const end = times.at(-1) ?? Date.now() / 1000;
   return [Math.min(times[0] ?? end, end - MIN_WINDOW_SECONDS), end];
+}
+
+/** Returns the samples between two gaps, which no line shows. */
+function isolated(plot, series) {
+  const values = plot.data[series];
+  return [...values.keys()].filter(i => values[i] != null && values[i - 1] == null && values[i + 1] == null);
 }
 
 function create(chart) {
@@ -54,8 +62,7 @@ function create(chart) {
       stroke: color(tone),
       fill: color(tone).replace(")", ", 0.08)"),
       width: 1.75,
-      // A sample between two gaps has no line.
-      points: {show: chart.id === "latency", size: 3, width: 0, fill: color(tone)},
+      points: {show: false, filter: isolated, size: 4, width: 0, fill: color(tone)},
       // Without the cursor, the legend shows the newest value.
       value: (plot, value, i, index) => {
         const shown = index == null ? plot.data[i]?.at(-1) : value;
