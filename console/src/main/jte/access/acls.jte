@@ -16,7 +16,7 @@
           <tbody>
           @for(Acl acl : model.get().items())
             <tr>
-              <td class="wrap">${acl.user().equals("*") ? "* (everyone)" : acl.user()}</td>
+              <td class="wrap">${acl.user().equals("*") ? "* (all)" : acl.user()}</td>
               <td><span class="badge ${acl.deny() ? "bad" : "ok"}">${acl.deny() ? "Deny" : "Allow"}</span> ${Acl.words(acl.operation())}</td>
               <td class="wrap"><span class="muted">${Acl.words(acl.type())}${acl.prefixed() ? " prefix" : ""}</span> <bdi>${acl.name()}</bdi></td>
               <td class="wide-only">${acl.host().equals("*") ? "Any" : acl.host()}</td>

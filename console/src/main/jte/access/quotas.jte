@@ -13,7 +13,7 @@
           @for(Row row : model.get().items())
             <tr>
               <td class="wrap">${row.quota().whom()}</td>
-              <td class="mono wrap">${row.quota().key()}</td>
+              <td class="wrap" title="${row.quota().key()}">${row.quota().key().replace('_', ' ')}</td>
               <td class="num">${row.limit()}</td>
               <td class="num">@if(!visit.readOnly())<a href="/quotas/delete${row.quota().query()}">Delete</a>@endif</td>
             </tr>

@@ -12,6 +12,9 @@
   </form>
   <div class="stack" id="groups" data-live="3000">
     @template.ui.partial(what = "groups", partial = model.all())
+    @if(model.rows().items().stream().anyMatch(row -> row.group() != null && row.group().lacksEnds()))
+      <p class="notice warn"><strong>Some lags are incomplete.</strong> Those marked ≥ leave out partitions whose leader did not answer.</p>
+    @endif
     <section class="card">
       @if(model.rows().total() > 0)
         <div class="table"><table>

@@ -25,7 +25,7 @@
     <div class="stack">
       <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = model.problem())</p>
       <%-- A user may have the right to write but not to read. --%>
-      @if(!visit.readOnly())<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
+      @if(!visit.readOnly() && model.refusal().status() == 403)<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
     </div>
   @else
     @template.records.results(visit = visit, listing = model.get(), tail = tail)

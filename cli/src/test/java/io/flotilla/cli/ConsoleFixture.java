@@ -68,6 +68,10 @@ final class ConsoleFixture implements AutoCloseable {
         return broker;
     }
 
+    String bootstrap() {
+        return properties.get("listeners");
+    }
+
     /** Starts a console with some more properties, and returns its port. */
     int startConsole(Map<String, String> more) throws IOException {
         Map<String, String> all = new HashMap<>(properties);
