@@ -141,7 +141,9 @@ final class Fixture {
     /** Fails unless the broker serves every topic, record, setting and committed offset that was written. */
     void assertWhole() throws Exception {
         try (Admin admin = clients.admin()) {
-            assertThat(get(admin.listTopics().names())).isEqualTo(topics().keySet());
+            assertThat(get(admin.listTopics().names()))
+                    .filteredOn(name -> !name.startsWith(FeatureFixture.TOPIC_PREFIX))
+                    .containsExactlyInAnyOrderElementsOf(topics().keySet());
             assertThat(get(admin.describeTopics(List.of(TRIMMED)).allTopicNames())
                             .get(TRIMMED)
                             .partitions())

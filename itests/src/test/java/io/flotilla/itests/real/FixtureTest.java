@@ -31,11 +31,16 @@ final class FixtureTest {
     void opensWholeAndTakesNewRecords(int formatVersion) throws Exception {
         try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-" + formatVersion))) {
             unzip(formatVersion, cluster.data(1));
-            cluster.startBroker(1, Release.PRESENT, Fixture.PROPERTIES);
+            boolean hasFeatures = formatVersion >= FeatureFixture.SINCE_FORMAT;
+            cluster.startBroker(
+                    1, Release.PRESENT, hasFeatures ? FeatureFixture.properties(cluster.data(1)) : Fixture.PROPERTIES);
             cluster.awaitReady();
             Clients clients = new Clients(cluster.bootstrap());
 
             new Fixture(clients).assertWhole();
+            if (hasFeatures) {
+                new FeatureFixture(clients).assertWhole();
+            }
             assertThat(clients.formatVersion(1)).isEqualTo(Feature.FORMAT.highest());
             assertThat(clients.produce(new TopicPartition("codec-lz4", 0), "new")
                             .get(0)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  *     -Dflotilla.fixture=format-1 -Dflotilla.fixture.commit=6ee6c6c9
  * </pre>
  *
- * Without a commit, the present code writes it.
+ * Without a commit, the present code writes it, and a {@link FeatureFixture} too.
  */
 @EnabledIfSystemProperty(named = "flotilla.fixture", matches = ".+")
 final class FixtureWriter {
@@ -29,17 +29,23 @@ final class FixtureWriter {
     void write() throws Exception {
         String commit = System.getProperty("flotilla.fixture.commit");
         Release release = commit == null ? Release.PRESENT : Release.build(commit);
-        Map<String, String> properties = new HashMap<>(Fixture.PROPERTIES);
-        properties.put("log.cleaner.backoff.ms", "200");
         try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-writer"))) {
-            Fixture fixture = new Fixture(new Clients(cluster.bootstrap()));
+            Map<String, String> properties =
+                    new HashMap<>(commit == null ? FeatureFixture.properties(cluster.data(1)) : Fixture.PROPERTIES);
+            properties.put("log.cleaner.backoff.ms", "200");
+            properties.put("log.retention.check.interval.ms", "1000");
+            Clients clients = new Clients(cluster.bootstrap());
+            Fixture fixture = new Fixture(clients);
             // Restarts, so that every log has several terms, and the metadata log has records after its snapshot.
             cluster.startBroker(1, release, properties);
             cluster.awaitReady();
             fixture.writeFirstHalf();
+            if (commit == null) {
+                new FeatureFixture(clients).write();
+            }
             assertThat(cluster.stop(1)).isZero();
             if (!Release.FIRST_COMMIT.equals(commit)) {
-                snapshotMetadata(cluster, release);
+                snapshotMetadata(cluster, release, properties);
             }
             cluster.startBroker(1, release, properties);
             cluster.awaitReady();
@@ -51,8 +57,11 @@ final class FixtureWriter {
         }
     }
 
-    private static void snapshotMetadata(ProcessCluster cluster, Release release) throws Exception {
-        cluster.startBroker(1, release, Map.of("metadata.log.max.snapshot.interval.ms", "1"));
+    private static void snapshotMetadata(ProcessCluster cluster, Release release, Map<String, String> properties)
+            throws Exception {
+        Map<String, String> eager = new HashMap<>(properties);
+        eager.put("metadata.log.max.snapshot.interval.ms", "1");
+        cluster.startBroker(1, release, eager);
         cluster.awaitReady();
         Await.until(
                 "the metadata log starts with a snapshot", () -> cluster.log(1).contains("starts with the snapshot"));

@@ -160,7 +160,7 @@ final class RollingUpgradeTest {
         assertThat(cluster.awaitExit(1)).isEqualTo(1);
         assertThat(cluster.log(1)).contains("older releases cannot open this directory");
 
-        cluster.startBroker(1, Release.PRESENT, Fixture.PROPERTIES);
+        cluster.startBroker(1, Release.PRESENT, FeatureFixture.properties(cluster.data(1)));
         cluster.awaitReady();
         new Fixture(new Clients(cluster.bootstrap())).assertWhole();
     }
