@@ -20,6 +20,9 @@ tests:
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
+      - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+2x40}
+      - {series: 'flotilla_remote_upload_lag_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 7+0x40}
     promql_expr_test:
@@ -40,10 +43,12 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSlowDisk",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectStoreUnreachable",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaUploadsBehind",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCertificateExpires",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSeriesDropped",severity="info",job="flotilla",instance="b1"}'}
 
-  - name: none fires for a short restart, a burst of elections, old corruption or a broker without TLS
+  - name: none fires for a short restart, a burst of elections, old corruption or a broker without TLS and tiered storage
     interval: 1m
     input_series:
       - {series: 'flotilla_partitions_offline{job="flotilla",instance="b1"}', values: 0+0x40}
@@ -63,6 +68,9 @@ tests:
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 30+0x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 10+0x40}
+      - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_remote_upload_lag_seconds{job="flotilla",instance="b1"}', values: 60+0x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 0+0x40}
     promql_expr_test:

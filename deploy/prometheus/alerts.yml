@@ -113,6 +113,22 @@ groups:
           summary: A transaction has been open for more than 20 minutes
           description: "It blocks read_committed consumers. flotilla partition explain names its producer."
 
+      - alert: FlotillaObjectStoreUnreachable
+        expr: flotilla_remote_store_reachable == 0 and increase(flotilla_remote_write_errors_total[5m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A broker cannot use the object store
+          description: "flotilla cluster health says why. Disks fill until the store is back."
+
+      - alert: FlotillaUploadsBehind
+        expr: flotilla_remote_upload_lag_seconds > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Records have waited more than 15 minutes for their upload
+          description: "A restore would lack them. The broker log names the cause; if there is none, the store is too slow."
+
       - alert: FlotillaCertificateExpires
         expr: (flotilla_tls_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         labels: {severity: warning}

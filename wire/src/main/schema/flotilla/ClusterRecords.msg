@@ -46,6 +46,12 @@ data ClusterRemoteDeletionRecord versions 0 flexible 0+
   topicId       uuid
   done          bool       # the objects are gone
 
+# The topic that follows in the batch is restored: its replicas create their logs from the object store. Since format version 3.
+data ClusterRestoreRecord versions 0 flexible 0+
+  topicId       uuid
+  sourceTopicId uuid       # in the cluster that saved it
+  partitions    int32      # partitions that are added later start empty
+
 # One configuration value; null takes it back.
 data ClusterConfigRecord versions 0 flexible 0+
   resourceType  int8       # Kafka's ConfigResource.Type: 2 topic, 4 broker, 32 group (since format version 3)

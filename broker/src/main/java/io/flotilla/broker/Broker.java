@@ -101,7 +101,9 @@ public final class Broker {
         all.add(new BalanceComponent(parts, controller.leader()));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));
-        all.add(new TierComponent(parts, controller.leader()));
+        TierComponent tier = new TierComponent(parts, controller.leader());
+        all.add(tier);
+        all.add(new RestoreComponent(parts, controller.leader(), groups.coordinators(), tier.services()));
         all.add(new MetricsComponent(parts, groups, shareState.offsets()));
         if (http) {
             all.add(new HttpComponent(parts));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,25 +31,31 @@ final class TierComponent implements Component {
 
     private final BrokerParts parts;
     private final MetadataLeader controller;
-    private final TierMetrics metrics;
+    private final @Nullable TierServices services;
     private final List<Runnable> stops = new ArrayList<>();
 
     TierComponent(BrokerParts parts, MetadataLeader controller) {
         this.parts = parts;
         this.controller = controller;
-        this.metrics = new TierMetrics(parts.metrics());
+        TierMetrics metrics = new TierMetrics(parts.metrics());
+        ObjectStore store = parts.environment().objectStore();
+        this.services = store == null ? null : services(parts, store, metrics);
+    }
+
+    /** Null on a broker without a store. */
+    @Nullable
+    TierServices services() {
+        return services;
     }
 
     /** Starts here, because the keys of objects need the cluster id. */
     @Override
     public void metadataLoaded() {
         MetadataImage image = parts.metadata().image();
-        ObjectStore store = parts.environment().objectStore();
-        if (store == null) {
+        if (services == null) {
             warnOfTieredTopic(image);
             return;
         }
-        TierServices services = services(store);
         TieredPartitions partitions =
                 new TieredPartitions(parts.metadataLoop(), image.clusterId(), parts.replicas()::all, services);
         DeletedTopics deletedTopics = new DeletedTopics(
@@ -63,7 +70,7 @@ final class TierComponent implements Component {
         stops.add(deletedTopics::stop);
     }
 
-    private TierServices services(ObjectStore store) {
+    private static TierServices services(BrokerParts parts, ObjectStore store, TierMetrics metrics) {
         Environment environment = parts.environment();
         Executor threads =
                 environment.scheduler().pool("flotilla-upload", parts.config().get(UploadProperties.THREADS));

@@ -30,6 +30,14 @@ final class Listing {
         rows.add(row);
     }
 
+    /** Returns the same rows without a field. */
+    Listing without(String field) {
+        Listing rest = new Listing(
+                fields.stream().filter(other -> !other.equals(field)).toArray(String[]::new));
+        rows.forEach(row -> rest.row(rest.fields.stream().map(row::get).toArray()));
+        return rest;
+    }
+
     /** The rows, for {@link Json}. */
     List<Map<String, @Nullable Object>> rows() {
         return rows;

@@ -20,9 +20,14 @@ import picocli.CommandLine.Spec;
 /** {@code flotilla topic}. */
 @Command(
         name = "topic",
-        description = "Create, list, describe, alter, trim and delete topics.",
+        description = "Create, list, describe, alter, trim, delete and restore topics.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {TopicAlterCommand.class, TopicTrimCommand.class})
+        subcommands = {
+            TopicAlterCommand.class,
+            TopicTrimCommand.class,
+            TopicRestoreCommand.class,
+            VerifyRemoteCommand.class
+        })
 final class TopicCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -30,7 +35,8 @@ final class TopicCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Say what to do: create, list, describe, alter, trim or delete.");
+                spec.commandLine(),
+                "Say what to do: create, list, describe, alter, trim, delete, restore or verify-remote.");
     }
 
     @Command(name = "create", description = "Create a topic.")

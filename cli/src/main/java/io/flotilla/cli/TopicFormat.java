@@ -40,7 +40,8 @@ record TopicFormat(TopicDetails topic, List<Configs.Setting> settings) {
     }
 
     private Listing partitions(@Nullable String noLeader) {
-        Listing listing = new Listing("partition", "leader", "epoch", "replicas", "inSync", "start", "end", "bytes");
+        Listing listing = new Listing(
+                "partition", "leader", "epoch", "replicas", "inSync", "start", "end", "bytes", "remoteBytes");
         for (TopicDetails.Partition partition : topic.partitions()) {
             listing.row(
                     partition.number(),
@@ -50,9 +51,12 @@ record TopicFormat(TopicDetails topic, List<Configs.Setting> settings) {
                     partition.inSync(),
                     partition.start(),
                     partition.end(),
-                    partition.bytes());
+                    partition.bytes(),
+                    partition.remoteBytes());
         }
-        return listing;
+        return topic.partitions().stream().anyMatch(partition -> partition.remoteBytes() != null)
+                ? listing
+                : listing.without("remoteBytes");
     }
 
     /** As Kafka's tools write it. */

@@ -13,6 +13,8 @@ import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.DescribeRemoteRequest;
+import io.flotilla.wire.message.DescribeRemoteResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a {@link ClusterState} from whichever brokers answer. It needs no metadata leader, and retries nothing. For one thread. */
 @NullMarked
@@ -69,7 +72,7 @@ public final class ClusterInspector {
         int id = broker.brokerId();
         HostPort address = new HostPort(broker.host(), broker.port());
         if (broker.isFenced()) {
-            return new Broker(id, address, false, List.of(), List.of());
+            return new Broker(id, address, false, List.of(), List.of(), null);
         }
         try {
             DescribeReplicasResponse replicas =
@@ -85,13 +88,23 @@ public final class ClusterInspector {
                             dir.totalBytes(),
                             dir.usableBytes()))
                     .toList();
-            return new Broker(id, address, true, disks, replicas.replicas());
+            return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
         } catch (ClientException e) {
             if (e.isDenial()) {
                 throw e;
             }
             unread.add("broker " + id + ": " + e.getMessage());
-            return new Broker(id, address, true, List.of(), List.of());
+            return new Broker(id, address, true, List.of(), List.of(), null);
+        }
+    }
+
+    private @Nullable String storeProblem(int id, HostPort address) {
+        try {
+            return client.probe(id, address, new DescribeRemoteRequest(List.of()), DescribeRemoteResponse.class)
+                    .problem();
+        } catch (ClientException e) {
+            // A release without tiered storage closes the connection.
+            return null;
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link ClusterInspector} saw of a cluster. The parts come from several brokers, moments apart. Immutable.
@@ -27,13 +28,18 @@ public record ClusterState(
     /** The {@link Partition#leader} of a partition that has none. */
     public static final int NO_LEADER = -1;
 
-    /** A broker with its own report, which is empty if it is down or did not answer. */
+    /**
+     * A broker with its own report, which is empty if it is down or did not answer.
+     *
+     * @param storeProblem why its last call to the object store failed
+     */
     public record Broker(
             int id,
             HostPort address,
             boolean alive,
             List<Disk> disks,
-            List<DescribeReplicasResponse.Replica> replicas) {}
+            List<DescribeReplicasResponse.Replica> replicas,
+            @Nullable String storeProblem) {}
 
     /** A log directory. The sizes are those of its file system, in bytes, and -1 if unknown. */
     public record Disk(String path, boolean failed, long totalBytes, long freeBytes) {}

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,17 @@ record CommittedOffsets(KafkaClient client, int coordinator) {
     /** Commits as a member, or with generation -1 and an empty member id for a group without members. */
     void commit(
             String group, int generation, String member, Map<TopicPartition, Long> offsets, TopicDirectory directory) {
+        commit(group, generation, member, offsets, partition -> "", directory);
+    }
+
+    /** Commits each offset with the text that its consumer keeps with it. */
+    void commit(
+            String group,
+            int generation,
+            String member,
+            Map<TopicPartition, Long> offsets,
+            Function<TopicPartition, String> metadata,
+            TopicDirectory directory) {
         OffsetCommitRequest request = OffsetCommitRequest.builder()
                 .groupId(group)
                 .generationIdOrMemberEpoch(generation)
@@ -44,7 +56,10 @@ record CommittedOffsets(KafkaClient client, int coordinator) {
                 .topics(TopicPartition.nest(
                         offsets.keySet(),
                         partition -> new OffsetCommitRequest.Partition(
-                                partition.partition(), Objects.requireNonNull(offsets.get(partition)), -1, ""),
+                                partition.partition(),
+                                Objects.requireNonNull(offsets.get(partition)),
+                                -1,
+                                metadata.apply(partition)),
                         (topic, partitions) -> new OffsetCommitRequest.Topic(topic, directory.id(topic), partitions)))
                 .build();
         for (var topic :

@@ -19,6 +19,7 @@ public record TopicDetails(String name, UUID id, boolean internal, List<Partitio
      * @param start its first offset
      * @param end the offset after its last committed record
      * @param bytes the size of its largest replica on local disk
+     * @param remoteBytes the size of its objects in the object store; also null if it is not tiered
      */
     public record Partition(
             int number,
@@ -28,7 +29,8 @@ public record TopicDetails(String name, UUID id, boolean internal, List<Partitio
             List<Integer> inSync,
             @Nullable Long start,
             @Nullable Long end,
-            @Nullable Long bytes) {}
+            @Nullable Long bytes,
+            @Nullable Long remoteBytes) {}
 
     /** The fewest replicas of any partition, because one that moves has more for a while. */
     public int replicationFactor() {

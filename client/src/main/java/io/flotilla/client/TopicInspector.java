@@ -2,6 +2,8 @@ package io.flotilla.client;
 
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.DescribeRemoteRequest;
+import io.flotilla.wire.message.DescribeRemoteResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,14 +12,19 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** Adds offsets and sizes to the metadata of topics, with three requests to each broker however many topics there are. */
+/** Adds offsets and sizes to the metadata of topics, with four requests to each broker however many topics there are. */
 @NullMarked
 final class TopicInspector {
     private final Map<TopicPartition, Long> starts;
     private final Map<TopicPartition, Long> ends;
     private final Map<TopicPartition, Long> sizes = new HashMap<>();
+    private final Map<TopicPartition, Long> remoteSizes = new HashMap<>();
 
-    private TopicInspector(KafkaClient client, TopicDirectory directory, Predicate<TopicPartition> withOffsets) {
+    private TopicInspector(
+            KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
+        TopicDirectory directory = new TopicDirectory(topics);
+        DescribeRemoteRequest remote = new DescribeRemoteRequest(
+                topics.stream().map(MetadataResponse.Topic::topicId).toList());
         List<TopicPartition> partitions = directory.partitions();
         List<TopicPartition> asked = partitions.stream().filter(withOffsets).toList();
         starts = new Offsets(client).available(directory, asked, Topics.EARLIEST);
@@ -28,6 +35,7 @@ final class TopicInspector {
                 client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
             try {
                 addSizes(client.call(broker.nodeId(), request, DescribeLogDirsResponse.class));
+                addRemoteSizes(client.call(broker.nodeId(), remote, DescribeRemoteResponse.class), directory);
             } catch (ClientException e) {
                 if (!e.retriable()) {
                     throw e;
@@ -38,7 +46,7 @@ final class TopicInspector {
 
     static List<TopicDetails> inspect(
             KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
-        TopicInspector inspector = new TopicInspector(client, new TopicDirectory(topics), withOffsets);
+        TopicInspector inspector = new TopicInspector(client, topics, withOffsets);
         return topics.stream().map(inspector::details).toList();
     }
 
@@ -52,6 +60,14 @@ final class TopicInspector {
                             Math::max);
                 }
             }
+        }
+    }
+
+    private void addRemoteSizes(DescribeRemoteResponse response, TopicDirectory directory) {
+        for (var partition : response.partitions()) {
+            remoteSizes.put(
+                    new TopicPartition(directory.name("", partition.topicId()), partition.partition()),
+                    partition.bytes());
         }
     }
 
@@ -72,6 +88,7 @@ final class TopicInspector {
                 partition.isrNodes(),
                 starts.get(name),
                 ends.get(name),
-                sizes.get(name));
+                sizes.get(name),
+                remoteSizes.get(name));
     }
 }

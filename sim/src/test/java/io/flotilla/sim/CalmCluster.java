@@ -28,6 +28,7 @@ final class CalmCluster {
     private final List<SimBroker> brokers = new ArrayList<>();
 
     private final Map<String, String> overrides;
+    private SimObjectStore objectStore;
     private Variant variant = Variant.RIGHT;
 
     CalmCluster() {
@@ -42,6 +43,12 @@ final class CalmCluster {
     /** Brokers that start from now on keep to these rules. */
     void runWith(Rules rules) {
         variant = new Variant(rules, UnaryOperator.identity(), Variant.SAFE_DRIFT);
+    }
+
+    /** Gives the brokers that start from now on an object store. */
+    SimObjectStore addObjectStore() {
+        objectStore = new SimObjectStore(world);
+        return objectStore;
     }
 
     /** Checks the running brokers from now on, as a simulation does. */
@@ -86,7 +93,9 @@ final class CalmCluster {
                 "controlled.shutdown.timeout.ms",
                 "60000"));
         properties.putAll(overrides);
-        return new SimBroker(id, world, network, new Metrics(), 1, properties, variant);
+        SimBroker broker = new SimBroker(id, world, network, new Metrics(), 1, properties, variant);
+        broker.setObjectStore(objectStore);
+        return broker;
     }
 
     SimBroker broker(int id) {

@@ -41,6 +41,7 @@ import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
+import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTrafficRequest;
@@ -59,6 +60,7 @@ import io.flotilla.wire.message.LeaveGroupRequest;
 import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
+import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetDeleteRequest;
@@ -68,6 +70,7 @@ import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
@@ -77,6 +80,7 @@ import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.VerifyRemoteRequest;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import java.util.List;
@@ -641,6 +645,25 @@ final class RequiredRights {
                 row(
                         "DescribeBalance",
                         (topic, version) -> DescribeBalanceRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "ListSavedTopics",
+                        (topic, version) -> ListSavedTopicsRequest.builder().build(),
+                        cluster(ALTER)),
+                row(
+                        "RestoreTopic",
+                        (topic, version) ->
+                                RestoreTopicRequest.builder().name(topic.name()).build(),
+                        cluster(ALTER)),
+                row(
+                        "VerifyRemote",
+                        (topic, version) -> VerifyRemoteRequest.builder()
+                                .topic(topic.name())
+                                .build(),
+                        topic(READ)),
+                row(
+                        "DescribeRemote",
+                        (topic, version) -> DescribeRemoteRequest.builder().build(),
                         cluster(DESCRIBE)),
                 row(
                         "Rebalance",

@@ -37,13 +37,25 @@ public final class UploadProperties {
             .doc(
                     "How often a leader lists its partition's objects and deletes those that failed uploads left, in milliseconds.");
 
+    public static final Property<Long> BACKUP_INTERVAL_MS = Property.longInteger("remote.storage.backup.interval.ms")
+            .range(10, 604_800_000)
+            .byDefault("30000")
+            .doc(
+                    "How often changed manifests and committed offsets are saved to the object store for a restore, in milliseconds.");
+
     public static final Property<Integer> THREADS = Property.integer("remote.log.manager.copier.thread.pool.size")
             .range(1, 1_000)
             .byDefault("10")
             .doc("Threads that upload and delete objects. A partition uses one at a time.");
 
-    static final List<Property<?>> ALL =
-            List.of(LOCAL_RETENTION_MS, LOCAL_RETENTION_BYTES, OBJECT_BYTES, INTERVAL_MS, SWEEP_INTERVAL_MS, THREADS);
+    static final List<Property<?>> ALL = List.of(
+            LOCAL_RETENTION_MS,
+            LOCAL_RETENTION_BYTES,
+            OBJECT_BYTES,
+            INTERVAL_MS,
+            SWEEP_INTERVAL_MS,
+            BACKUP_INTERVAL_MS,
+            THREADS);
 
     private UploadProperties() {}
 }

@@ -27,6 +27,7 @@ import io.flotilla.wire.message.AlterUserScramCredentialsResponse;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.AssignmentReachedResponse;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -167,6 +168,13 @@ public final class ClusterController implements StateMachine {
 
     public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request, MutationQuota quota) {
         return new TopicCreation(state, config, defaults(), layers(), liveness, random).create(request, quota);
+    }
+
+    /** Creates a topic whose partitions have their base in the object store. */
+    public Outcome<CreateTopicsResponse.Topic> restoreTopic(
+            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
+        return new TopicCreation(state, config, defaults(), layers(), liveness, random)
+                .restore(topic, restore, validateOnly);
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {

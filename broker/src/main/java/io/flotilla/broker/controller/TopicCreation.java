@@ -15,6 +15,7 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Creates topics. Made for one request. */
@@ -64,7 +66,7 @@ final class TopicCreation {
         List<CreateTopicsResponse.Topic> results = new ArrayList<>();
         for (CreateTopicsRequest.Topic topic : request.topics()) {
             if (!repeated.contains(topic.name())) {
-                results.add(createOrRefuse(topic, request.validateOnly(), quota));
+                results.add(createOrRefuse(topic, this::newId, request.validateOnly(), quota));
             }
         }
         for (String name : repeated) {
@@ -78,8 +80,19 @@ final class TopicCreation {
                         .build());
     }
 
+    /** Creates a topic with the id of a restore. The restore's record comes first, so no image has the topic without it. */
+    Outcome<CreateTopicsResponse.Topic> restore(
+            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
+        records.add(RecordType.encode(restore));
+        CreateTopicsResponse.Topic result =
+                createOrRefuse(topic, restore::topicId, validateOnly, MutationQuota.unlimited());
+        return validateOnly || result.errorCode() != ErrorCode.NONE.code()
+                ? Outcome.read(result)
+                : new Outcome<>(records, result);
+    }
+
     private CreateTopicsResponse.Topic createOrRefuse(
-            CreateTopicsRequest.Topic topic, boolean validateOnly, MutationQuota quota) {
+            CreateTopicsRequest.Topic topic, Supplier<UUID> ids, boolean validateOnly, MutationQuota quota) {
         try {
             checkName(topic.name());
             SortedMap<String, String> configs = configs(topic);
@@ -90,7 +103,7 @@ final class TopicCreation {
             if (!validateOnly) {
                 Refusal.unlessWithin(quota, replicas.size());
             }
-            UUID id = newId();
+            UUID id = ids.get();
             add(topic.name(), id, replicas, configs);
             records.addAll(Pins.pin(state, id, 0, topic.assignments().size()));
             if (!validateOnly) {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.lifecycle;
 
 import io.flotilla.log.model.Losses;
+import io.flotilla.log.remote.Origin;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;
@@ -15,10 +16,12 @@ import java.util.Collection;
  *     so, which may be older than the group: there the log's own note counts too ({@link io.flotilla.log.dir.LogDirectory#setShared}).
  * @param acceptsLosses whether somebody has said that it is to go on without what is damaged, whoever else may have it
  * @param options how the group is to run
+ * @param restored where the object store has the base of a restored partition; null for any other
  */
-record JoiningTerms(Configuration members, boolean alone, boolean acceptsLosses, RaftGroup.Options options) {
+record JoiningTerms(
+        Configuration members, boolean alone, boolean acceptsLosses, RaftGroup.Options options, Origin restored) {
     JoiningTerms(Configuration members, boolean alone, RaftGroup.Options options) {
-        this(members, alone, false, options);
+        this(members, alone, false, options, null);
     }
 
     /** Of the cluster metadata, with these voters if there is no log yet; none where they are to be learnt from a leader. */
@@ -33,12 +36,17 @@ record JoiningTerms(Configuration members, boolean alone, boolean acceptsLosses,
 
     /** The same for one that may have been in the group before, and remembers nothing of it. */
     JoiningTerms knowingNobody() {
-        return new JoiningTerms(Configuration.NONE, alone, acceptsLosses, options);
+        return new JoiningTerms(Configuration.NONE, alone, acceptsLosses, options, restored);
+    }
+
+    /** The same for a restored partition. */
+    JoiningTerms restoredFrom(Origin base) {
+        return new JoiningTerms(members, alone, acceptsLosses, options, base);
     }
 
     /** The same, with leave to go on without what is damaged. */
     JoiningTerms acceptingLosses() {
-        return new JoiningTerms(members, alone, true, options);
+        return new JoiningTerms(members, alone, true, options, restored);
     }
 
     /**

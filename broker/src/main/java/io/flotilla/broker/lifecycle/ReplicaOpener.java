@@ -69,6 +69,7 @@ public final class ReplicaOpener {
     private final Assignments assignments;
     private final Rules rules;
     private final PeerCopies peers;
+    private final RestoredLogs restoredLogs;
     private final OpeningProgress progress = new OpeningProgress();
 
     /**
@@ -90,6 +91,7 @@ public final class ReplicaOpener {
         this.assignments = assignments;
         this.rules = rules;
         this.peers = peers;
+        this.restoredLogs = new RestoredLogs(environment);
     }
 
     /** The files of a replica cannot be trusted; they are left as they are. */
@@ -135,6 +137,7 @@ public final class ReplicaOpener {
                 logId, directory, () -> openLog(logId, directory, terms, config), peers, blocking, shard.loop(), owner);
         return new UnfinishedMove(logId, directory, blocking, shard.loop(), owner)
                 .finish()
+                .thenCompose(nothing -> restoredLogs.create(logId, directory, terms, shard.loop(), owner))
                 .thenCompose(nothing -> opening.run())
                 .thenApplyAsync(
                         opened -> {

@@ -17,9 +17,11 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Remains;
+import io.flotilla.log.remote.Origin;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -59,6 +61,7 @@ public final class Replicas {
     private final MetadataMembers metadataMembers;
     private final WantedTopics wanted = new WantedTopics();
 
+    private MetadataImage applied = MetadataImage.EMPTY;
     private Beginning beginning;
     private long deletedUntil = -1;
 
@@ -185,6 +188,7 @@ public final class Replicas {
         if (metadata != null && !image.metadataVoters().isEmpty()) {
             metadataMembers.want(metadata, Goal.ofMetadata(image));
         }
+        applied = image;
         beginning = Beginning.of(nodeId, image, deletedUntil);
         for (TopicInfo topic : image.topics()) {
             apply(new Wanted(topic, configs.apply(topic, image)));
@@ -231,7 +235,12 @@ public final class Replicas {
     }
 
     private Joining joining(PartitionId id, Wanted now) {
-        return new Joining(beginning.terms(now.assignment(id), now.topic().internal()), now.config());
+        JoiningTerms terms = beginning.terms(now.assignment(id), now.topic().internal());
+        ClusterRestoreRecord restore = applied.restoreOf(id.topicId());
+        if (restore != null && id.partition() < restore.partitions()) {
+            terms = terms.restoredFrom(new Origin(applied.clusterId(), id.topicId(), id.partition()));
+        }
+        return new Joining(terms, now.config());
     }
 
     private void pass(Wanted now, PartitionId id, Replica replica) {

@@ -2,8 +2,10 @@ package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.pcollections.HashPMap;
@@ -34,6 +36,7 @@ public final class MetadataImage {
     private final HashPMap<UUID, Long> deletedTopics;
     private final long lastDeletion;
     private final Collection<UUID> remoteDeletions;
+    private final Map<UUID, ClusterRestoreRecord> restores;
     private final ScramUsers scramUsers;
     private final QuotaTable quotas;
     private final TreePMap<String, String> clusterConfigs;
@@ -57,6 +60,7 @@ public final class MetadataImage {
         this.topicsById = state.topicsById;
         this.deletedTopics = state.deletedTopics;
         this.remoteDeletions = state.remoteDeletions;
+        this.restores = state.restores;
         this.quotas = state.quotas;
         this.lastDeletion = state.deletions.isEmpty() ? -1 : state.deletions.lastKey();
         this.scramUsers = state.scramUsers;
@@ -198,6 +202,11 @@ public final class MetadataImage {
     /** The deleted topics that may still have objects in the object store, ordered by id. */
     public Collection<UUID> remoteDeletions() {
         return remoteDeletions;
+    }
+
+    /** How a topic was restored from the object store; null if it was not. */
+    public ClusterRestoreRecord restoreOf(UUID topicId) {
+        return restores.get(topicId);
     }
 
     /** Offset of the record that deleted a topic last; -1 if none was deleted. */

@@ -18,6 +18,7 @@ import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;
@@ -78,6 +79,9 @@ public final class MetadataState {
 
     /** Deleted topics that may still have objects in the object store. Since format version 3. */
     TreePSet<UUID> remoteDeletions = TreePSet.empty();
+
+    /** The topics that were restored from the object store, by id. Since format version 3. */
+    TreePMap<UUID, ClusterRestoreRecord> restores = TreePMap.empty();
 
     public QuotaTable quotas = QuotaTable.EMPTY;
 
@@ -146,6 +150,8 @@ public final class MetadataState {
         } else if (message instanceof ClusterRemoteDeletionRecord deletion) {
             UUID topicId = deletion.topicId();
             remoteDeletions = deletion.done() ? remoteDeletions.minus(topicId) : remoteDeletions.plus(topicId);
+        } else if (message instanceof ClusterRestoreRecord restore) {
+            restores = restores.plus(restore.topicId(), restore);
         } else if (message instanceof ClusterScramCredentialRecord credential) {
             scramUsers = scramUsers.with(credential);
         } else if (message instanceof ClusterScramRemovalRecord removal) {
@@ -238,6 +244,7 @@ public final class MetadataState {
         partitionCount -= topic.partitions();
         replicaCounts.remove(topic.replicas());
         balance = balance.withoutTopic(topic.id());
+        restores = restores.minus(topic.id());
         rememberDeletion(topic.id(), at);
     }
 

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;
@@ -106,6 +107,7 @@ public enum RecordType {
             ClusterRemoteDeletionRecord.class,
             ClusterRemoteDeletionRecord.HIGHEST_VERSION,
             ClusterRemoteDeletionRecord::read),
+    RESTORE(61, ClusterRestoreRecord.class, ClusterRestoreRecord.HIGHEST_VERSION, ClusterRestoreRecord::read),
     QUOTA(40, ClusterQuotaRecord.class, ClusterQuotaRecord.HIGHEST_VERSION, ClusterQuotaRecord::read);
 
     private static final RecordType[] TYPES = values();

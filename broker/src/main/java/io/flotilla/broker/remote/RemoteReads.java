@@ -10,6 +10,7 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectIndex;
 import io.flotilla.log.remote.format.ObjectReader;
@@ -75,10 +76,18 @@ public final class RemoteReads {
      */
     public ReadResult read(RemoteRange range, long limitOffset, int maxBytes, boolean atLeastOne) {
         RemoteSelection selection = new RemoteSelection(range.fromOffset(), limitOffset, maxBytes, atLeastOne);
+        Origin origin = range.manifest()
+                .find(range.fromOffset())
+                .map(RemoteObject::origin)
+                .orElse(null);
         while (!selection.isFull() && selection.nextOffset() < range.toOffset()) {
             RemoteObject object = range.manifest().find(selection.nextOffset()).orElse(null);
             if (object == null) {
                 return new ReadResult.StoreUnavailable();
+            }
+            if (!object.origin().equals(origin)) {
+                // A restored history can end within an aborted transaction, whose producer id this cluster reuses.
+                break;
             }
             ObjectIndex index = indexes.getIfPresent(object);
             Chunk chunk = index == null ? null : Chunk.at(object, index, selection.nextOffset(), chunkBytes);

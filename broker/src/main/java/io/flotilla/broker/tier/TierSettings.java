@@ -4,18 +4,19 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.UploadProperties;
 
 /** A broker's settings for uploads and sweeps; see {@link UploadProperties}. */
-public record TierSettings(int objectBytes, long uploadIntervalMs, long sweepIntervalMs) {
+public record TierSettings(int objectBytes, long uploadIntervalMs, long sweepIntervalMs, long backupIntervalMs) {
     private static final long MAX_POLL_MS = 1_000;
 
     public static TierSettings of(BrokerConfig config) {
         return new TierSettings(
                 config.get(UploadProperties.OBJECT_BYTES),
                 config.get(UploadProperties.INTERVAL_MS),
-                config.get(UploadProperties.SWEEP_INTERVAL_MS));
+                config.get(UploadProperties.SWEEP_INTERVAL_MS),
+                config.get(UploadProperties.BACKUP_INTERVAL_MS));
     }
 
     /** How often a broker looks for work, in milliseconds. */
-    long pollMs() {
+    public long pollMs() {
         return Math.min(uploadIntervalMs / 2, MAX_POLL_MS);
     }
 

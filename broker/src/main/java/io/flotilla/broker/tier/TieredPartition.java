@@ -55,6 +55,7 @@ final class TieredPartition {
         this.services = services;
         this.uploads = new Uploads(leader, services);
         turns.add(new Turn(uploads));
+        turns.add(new Turn(new ManifestBackup(leader, services)));
         turns.add(new Turn(new Expiry(leader, services.store())));
         turns.add(new Turn(new Sweep(leader, services)));
     }

@@ -19,6 +19,7 @@ import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.message.ClusterScramKeyRecord;
 import io.flotilla.wire.message.ClusterScramRemovalRecord;
@@ -53,6 +54,9 @@ final class RandomChanges {
         }
         if (random.nextInt(30) == 0) {
             return new ClusterRemoteDeletionRecord(new UUID(0, random.nextInt(3)), random.nextBoolean());
+        }
+        if (random.nextInt(30) == 0) {
+            return new ClusterRestoreRecord(new UUID(0, random.nextInt(3)), new UUID(1, random.nextInt(3)), 1);
         }
         return switch (random.nextInt(17)) {
             case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9), random.nextBoolean());

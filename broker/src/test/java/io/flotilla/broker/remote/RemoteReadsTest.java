@@ -37,6 +37,7 @@ class RemoteReadsTest {
     private final Metrics metrics = new Metrics();
     private final RemoteReads reads = store.reads(BUFFER_BYTES, metrics);
     private final List<RemoteObject> objects = new ArrayList<>();
+    private Origin origin = new Origin("cluster", new UUID(1, 2), 0);
     private long endOffset;
 
     private void addObject(int batches, boolean empty) throws IOException {
@@ -57,7 +58,6 @@ class RemoteReadsTest {
         MemoryFileSystem disk = new MemoryFileSystem();
         FileRange range = new FileRange(Path.of("/"), base, 0, segment.readableBytes(), true);
         SmallFiles.write(disk, range.file(), segment.nioBuffer());
-        Origin origin = new Origin("cluster", new UUID(1, 2), 0);
         ObjectWriter.Plan plan = new ObjectWriter.Plan(
                 origin, TERM, 0, 0, base, endOffset, 8 << 10, List.of(new EpochStart(TERM, 0)), List.of());
         PreparedObject object = ObjectWriter.prepare(disk, List.of(range), plan).orElseThrow();
@@ -147,6 +147,21 @@ class RemoteReadsTest {
         assertThat(advance(24)).isEqualTo(24);
         loop.advance(2_500);
         assertThat(advance(24)).isEqualTo(25);
+    }
+
+    @Test
+    void aReadEndsWhereARestoredHistoryDoes() throws IOException {
+        addObject(1, false);
+        addObject(1, false);
+        origin = new Origin("restored", new UUID(3, 4), 0);
+        addObject(1, false);
+        for (int round = 0; round < 2; round++, loop.run()) {
+            List.of(0, 1, 2).forEach(this::advance);
+        }
+        RemoteRange all = new RemoteRange(new Manifest(1, TERM, objects, List.of(), 3, 3), 0, 3);
+        ReadResult.Tiered read = (ReadResult.Tiered) reads.read(all, 3, BUFFER_BYTES, true);
+        read.bytes().release();
+        assertThat(read.nextOffset()).isEqualTo(2);
     }
 
     @Test

@@ -63,6 +63,14 @@ final class BrokerChecks {
                 || (replica.state() == ReplicaCodes.NOT_OPENED && replica.problem() != null);
     }
 
+    static Stream<Finding> objectStore(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .filter(broker -> broker.storeProblem() != null)
+                .map(broker -> new Finding(
+                        Kind.STORE_UNREACHABLE,
+                        "Broker %d cannot use the object store: %s".formatted(broker.id(), broker.storeProblem())));
+    }
+
     static Stream<Finding> plannedWork(ClusterState cluster) {
         return cluster.balance().stream()
                 .flatMap(status -> status.brokers().stream())

@@ -32,6 +32,9 @@ public record Finding(Kind kind, String message, List<String> partitions) {
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/recovery.md."),
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
+        STORE_UNREACHABLE(
+                Severity.WARNING,
+                "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/tiered-storage.md."),
         TRANSACTION_STUCK(Severity.WARNING, "End it with `flotilla transaction abort`; see docs/transactions.md."),
         BROKER_BLOCKED(Severity.WARNING, "See docs/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),

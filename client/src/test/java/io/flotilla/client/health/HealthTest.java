@@ -22,6 +22,7 @@ class HealthTest {
     private final List<Disk> disks = new ArrayList<>();
     private final List<Replica> reports = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
+    private String storeProblem;
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
     @Test
@@ -39,6 +40,16 @@ class HealthTest {
         assertThat(kinds(partition(1, "123", "12", 3))).containsExactly(Kind.BELOW_MIN_IN_SYNC, Kind.UNDER_REPLICATED);
         assertThat(kinds(partition(-1, "123", "", 1))).containsExactly(Kind.LEADERLESS);
         assertThat(Health.of(cluster(partition(-1, "123", "", 1))).status()).isEqualTo(Health.Status.CRITICAL);
+    }
+
+    @Test
+    void aStoreThatIsAwayIsNamedWithItsReason() {
+        storeProblem = "connection refused";
+        Health health = Health.of(cluster());
+        assertThat(health.findings())
+                .extracting(Finding::message)
+                .containsExactly("Broker 1 cannot use the object store: connection refused");
+        assertThat(health.status()).isEqualTo(Health.Status.DEGRADED);
     }
 
     @Test
@@ -113,7 +124,8 @@ class HealthTest {
                         new HostPort("broker", id),
                         true,
                         id == 1 ? disks : List.of(),
-                        id == 1 ? reports : List.of()))
+                        id == 1 ? reports : List.of(),
+                        id == 1 ? storeProblem : null))
                 .toList();
         return new ClusterState("id", brokers, metadata, List.of(partitions), Optional.empty(), unread);
     }

@@ -40,7 +40,7 @@ record Cli(String bootstrap, String input) {
         return result.errors();
     }
 
-    private Command.Result run(String arguments) {
+    Command.Result run(String arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] words = (arguments + " --bootstrap " + bootstrap).split(" ", -1);

@@ -20,11 +20,13 @@ import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogFlag;
+import io.flotilla.log.snapshot.Snapshot;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -295,6 +297,18 @@ public final class LogDirectory {
     public OpenResult openLog(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs, Losses losses)
             throws IOException {
         return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, losses, false), nowMs);
+    }
+
+    /**
+     * Creates a log that begins with a snapshot, for {@link #openLog} to find. Does nothing if a log of that name is here, or this one
+     * was.
+     */
+    public void createLog(LogId id, Snapshot first) throws IOException {
+        open.requireClosed(id);
+        if (!hasLost(id) && !files.exists(filesOf(id).directory())) {
+            open.createFiles(id, filesOf(id), first, EnumSet.noneOf(LogFlag.class), begun());
+            inventory.add(id);
+        }
     }
 
     /** Opens a log that nobody else has: all of it is checked first, not only what came after its newest snapshot. */

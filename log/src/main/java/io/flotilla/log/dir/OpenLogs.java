@@ -223,15 +223,21 @@ final class OpenLogs {
         if (request.config().writeCaching()) {
             flags.add(LogFlag.WRITE_CACHING);
         }
+        createFiles(request.id(), request.files(), empty, flags, journal);
+        return opened(request, new LogState(empty), new RecoveryReport(true, 0, 0, ""));
+    }
+
+    /** Creates the files of a log that consists of a snapshot. */
+    void createFiles(LogId id, LogFiles log, Snapshot first, Set<LogFlag> flags, HardStateJournal journal)
+            throws IOException {
         try {
-            journal.settleForgotten(request.id().group());
-            request.files().create(0, empty.encode(), 0, flags);
+            journal.settleForgotten(id.group());
+            log.create(first.index(), first.encode(), first.endOffset(), flags);
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
-            throw fenced(request.id().directoryName() + " cannot be created", e);
+            throw fenced(id.directoryName() + " cannot be created", e);
         }
-        return opened(request, new LogState(empty), new RecoveryReport(true, 0, 0, ""));
     }
 
     /** Fences the directory: what is durable of a log is unknown, as after any failed sync. Returns the cause. */

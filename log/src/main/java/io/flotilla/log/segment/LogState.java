@@ -83,6 +83,28 @@ public final class LogState {
                 Manifest.EMPTY);
     }
 
+    /**
+     * The state in which a restored log begins: all its records are in the object store.
+     *
+     * @param manifest gives the index, the term and the end offset. The index equals that offset, because no Raft entry precedes it.
+     */
+    public static Snapshot restoredSnapshot(byte[] configuration, long logStartOffset, Manifest manifest) {
+        long end = manifest.endOffset();
+        TermStarts terms = new TermStarts();
+        terms.append(manifest.term(), manifest.index(), end);
+        return new Snapshot(
+                manifest.index(),
+                manifest.term(),
+                logStartOffset,
+                List.of(new SegmentState(end, manifest.index() + 1, 0, RecordBatch.NO_TIMESTAMP, end)),
+                new RaftEntries(),
+                terms,
+                List.of(new Configuration(0, configuration)),
+                new ProducerState(),
+                CompactionMarks.NONE,
+                manifest);
+    }
+
     public long logStartOffset() {
         return logStartOffset;
     }

@@ -32,6 +32,7 @@ import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
+import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
@@ -53,6 +54,7 @@ import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
+import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.MeasureLagRequest;
@@ -72,6 +74,7 @@ import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SetBrokerStateRequest;
@@ -88,6 +91,7 @@ import io.flotilla.wire.message.TransferLeaderRequest;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.VerifyRemoteRequest;
 import io.flotilla.wire.message.WriteShareStateRequest;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.netty.buffer.ByteBuf;
@@ -184,7 +188,11 @@ public enum ApiKey {
     REBALANCE(RebalanceRequest.API),
     READ_SHARE_STATE(ReadShareStateRequest.API),
     WRITE_SHARE_STATE(WriteShareStateRequest.API),
-    SHARE_OFFSETS(ShareOffsetsRequest.API);
+    SHARE_OFFSETS(ShareOffsetsRequest.API),
+    LIST_SAVED_TOPICS(ListSavedTopicsRequest.API),
+    RESTORE_TOPIC(RestoreTopicRequest.API),
+    VERIFY_REMOTE(VerifyRemoteRequest.API),
+    DESCRIBE_REMOTE(DescribeRemoteRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

@@ -116,6 +116,11 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         return withHost(key, host -> host.read(command));
     }
 
+    /** Runs a read-only command on the machine of a partition. */
+    public final <R> CompletableFuture<R> read(PartitionId partition, Function<S, Outcome<R>> command) {
+        return withHost(partition, host -> host.read(command));
+    }
+
     /** Reads from every machine that is active here. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is loading. */
     public final <R> CompletableFuture<List<R>> readAll(Function<S, Outcome<R>> command) {
         List<CompletableFuture<Optional<R>>> parts = new ArrayList<>();

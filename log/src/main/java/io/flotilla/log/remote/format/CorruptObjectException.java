@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class CorruptObjectException extends IOException {
     private static final long serialVersionUID = 1;
 
-    CorruptObjectException(String key, String problem) {
+    public CorruptObjectException(String key, String problem) {
         super("Object " + key + " " + problem);
     }
 }

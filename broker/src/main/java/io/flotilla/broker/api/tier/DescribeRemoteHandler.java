@@ -1,0 +1,78 @@
+package io.flotilla.broker.api.tier;
+
+import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.tier.restore.RemoteCalls;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeRemoteRequest;
+import io.flotilla.wire.message.DescribeRemoteResponse;
+import io.flotilla.wire.message.DescribeRemoteResponse.Partition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/** DescribeRemote (32073): whether this broker reaches the object store, and how much the partitions that it leads have there. */
+public final class DescribeRemoteHandler implements Handler<DescribeRemoteRequest, DescribeRemoteResponse> {
+    private final RemoteCalls store;
+    private final Replicas replicas;
+
+    public DescribeRemoteHandler(RemoteCalls store, Replicas replicas) {
+        this.store = store;
+        this.replicas = replicas;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_REMOTE;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<DescribeRemoteRequest, DescribeRemoteResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
+    }
+
+    @Override
+    public CompletableFuture<DescribeRemoteResponse> handle(RequestContext context, DescribeRemoteRequest request) {
+        Set<UUID> topics = new HashSet<>(request.topicIds());
+        List<Replica> led = replicas.all().stream()
+                .filter(replica -> topics.contains(replica.id().topicId()) && replica.isLeading() && replica.isTiered())
+                .toList();
+        return PartitionCalls.gather(
+                        led, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
+                .thenApply(partitions -> DescribeRemoteResponse.builder()
+                        .problem(store.problem())
+                        .partitions(partitions)
+                        .build());
+    }
+
+    private static Partition describe(Replica replica) {
+        return new Partition(
+                replica.id().topicId(),
+                replica.id().partition(),
+                replica.log().manifest().sizeInBytes());
+    }
+
+    @Override
+    public DescribeRemoteResponse error(
+            RequestContext context, DescribeRemoteRequest request, ErrorCode error, String message) {
+        return DescribeRemoteResponse.builder().errorCode(error.code()).build();
+    }
+}

@@ -1,0 +1,93 @@
+package io.flotilla.broker.api.tier;
+
+import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.tier.restore.RemoteCalls;
+import io.flotilla.broker.tier.restore.TopicRestore;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RestoreTopicRequest;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** RestoreTopic (32071): creates a topic from what another cluster has saved in the object store. */
+public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, RestoreTopicResponse> {
+    private final RemoteCalls store;
+    private final MetadataLeader controller;
+    private final MetadataCache metadata;
+    private final Function<MetadataImage, ConfigLayers> layers;
+    private final RandomSource random;
+
+    public RestoreTopicHandler(
+            RemoteCalls store,
+            MetadataLeader controller,
+            MetadataCache metadata,
+            Function<MetadataImage, ConfigLayers> layers,
+            RandomSource random) {
+        this.store = store;
+        this.controller = controller;
+        this.metadata = metadata;
+        this.layers = layers;
+        this.random = random;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.RESTORE_TOPIC;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<RestoreTopicRequest, RestoreTopicResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public boolean onController() {
+        return true;
+    }
+
+    @Override
+    public List<Change> changes(RestoreTopicRequest request, RestoreTopicResponse response) {
+        return request.dryRun()
+                ? List.of()
+                : List.of(Change.ofTopic(
+                        request.name(), "restore from cluster " + request.clusterId(), response.errorCode()));
+    }
+
+    @Override
+    public CompletableFuture<RestoreTopicResponse> handle(RequestContext context, RestoreTopicRequest request) {
+        MetadataImage image = metadata.image();
+        return new TopicRestore(store, controller, image, request)
+                .run(Identifiers.random(random.newGenerator()), layers.apply(image));
+    }
+
+    @Override
+    public RestoreTopicResponse error(
+            RequestContext context, RestoreTopicRequest request, ErrorCode error, String message) {
+        return RestoreTopicResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
+    }
+}

@@ -1,0 +1,59 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.remote.backup.Backups;
+import io.flotilla.log.remote.backup.Revision;
+import io.flotilla.log.remote.backup.SavedPartition;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Copies the committed manifest to the object store, for a restore. New objects wait for the backup interval, because each save writes
+ * the whole manifest. A new log start does not wait, so that deleted records do not come back.
+ */
+final class ManifestBackup implements Job {
+    private final Leadership leader;
+    private final PartitionLog log;
+    private final TierServices services;
+
+    // As last saved in this term; -1 before that.
+    private long savedStart = -1;
+    private long savedEnd = -1;
+
+    private long dueMs;
+
+    ManifestBackup(Leadership leader, TierServices services) {
+        this.leader = leader;
+        this.log = leader.replica().log();
+        this.services = services;
+    }
+
+    @Override
+    public String action() {
+        return "save the manifest";
+    }
+
+    @Override
+    public boolean isDue() {
+        return log.logStartOffset() != savedStart
+                || (log.manifest().endOffset() != savedEnd && services.elapsedMs() >= dueMs);
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        SavedPartition partition = new SavedPartition(log.logStartOffset(), log.manifest());
+        Revision revision = new Revision(leader.term(), log.committedIndex());
+        return services.store()
+                .run(leader.replica().loop(), store -> {
+                    leader.requireCurrent();
+                    new Backups(store).savePartition(leader.origin(), revision, partition);
+                    return partition;
+                })
+                .thenAccept(this::saved);
+    }
+
+    private void saved(SavedPartition partition) {
+        savedStart = partition.logStartOffset();
+        savedEnd = partition.manifest().endOffset();
+        dueMs = services.elapsedMs() + services.settings().backupIntervalMs();
+    }
+}

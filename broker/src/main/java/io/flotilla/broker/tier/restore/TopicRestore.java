@@ -1,0 +1,184 @@
+package io.flotilla.broker.tier.restore;
+
+import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.backup.Backups;
+import io.flotilla.log.remote.backup.SavedPartition;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterRestoreRecord;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.RestoreTopicRequest;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import io.flotilla.wire.message.RestoreTopicResponse.Offset;
+import io.flotilla.wire.message.RestoreTopicResponse.Partition;
+import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.wire.message.SavedTopic;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * One restore of a topic, on the metadata leader. It first saves each partition's base under the new topic's prefix, and then creates
+ * the topic in one metadata batch. Replicas create their logs from the base, so the topic never exists without its history, and a
+ * restore that is interrupted has created nothing.
+ */
+public final class TopicRestore {
+    private final RemoteCalls store;
+    private final MetadataLeader controller;
+    private final MetadataImage image;
+    private final RestoreTopicRequest request;
+
+    public TopicRestore(
+            RemoteCalls store, MetadataLeader controller, MetadataImage image, RestoreTopicRequest request) {
+        this.store = store;
+        this.controller = controller;
+        this.image = image;
+        this.request = request;
+    }
+
+    /** Whether a saved topic is one that this cluster has, or had and deleted. A cluster may have been given its predecessor's id. */
+    public static boolean isOwn(MetadataImage image, String clusterId, UUID topicId) {
+        return clusterId.equals(image.clusterId()) && (image.topic(topicId) != null || image.isDeleted(topicId));
+    }
+
+    /**
+     * Runs the restore. Fails with {@link ApiException}.
+     *
+     * @param newId the id that the topic gets
+     */
+    public CompletableFuture<RestoreTopicResponse> run(UUID newId, ConfigLayers layers) {
+        TopicInfo existing = image.topic(request.name());
+        ClusterRestoreRecord earlier = existing == null ? null : image.restoreOf(existing.id());
+        return store.run(objects -> new Backups(objects).offsets(request.clusterId(), request.topicId()))
+                .thenCompose(
+                        offsets -> earlier != null && earlier.sourceTopicId().equals(request.topicId())
+                                ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))
+                                : store.run(this::readTopic)
+                                        .thenCompose(saved -> restore(newId, creation(saved, layers)))
+                                        .thenApply(partitions -> respond(false, partitions, offsets)));
+    }
+
+    private SavedTopic readTopic(ObjectStore objects) throws IOException {
+        return new Backups(objects)
+                .topic(request.clusterId(), request.topicId())
+                .filter(saved ->
+                        saved.name().equals(request.name()) && !isOwn(image, request.clusterId(), request.topicId()))
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.INVALID_REQUEST,
+                        "The object store has no topic '%s' of cluster %s"
+                                .formatted(request.name(), request.clusterId())));
+    }
+
+    private CreateTopicsRequest.Topic creation(SavedTopic saved, ConfigLayers layers) {
+        Map<String, String> configs = new TreeMap<>();
+        saved.configs().forEach(config -> configs.put(config.name(), config.value()));
+        // A shorter default in this cluster would delete the history at once.
+        if (TopicProperties.RETENTION_MS.value(configs, layers) != saved.retentionMs()) {
+            configs.put(TopicProperties.RETENTION_MS.name(), String.valueOf(saved.retentionMs()));
+        }
+        if (TopicProperties.RETENTION_BYTES.value(configs, layers) != saved.retentionBytes()) {
+            configs.put(TopicProperties.RETENTION_BYTES.name(), String.valueOf(saved.retentionBytes()));
+        }
+        return CreateTopicsRequest.Topic.builder()
+                .name(saved.name())
+                .numPartitions(saved.partitions())
+                .replicationFactor(
+                        request.replicationFactor() < 0 ? saved.replicationFactor() : request.replicationFactor())
+                .configs(configs.entrySet().stream()
+                        .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
+                        .toList())
+                .build();
+    }
+
+    private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic) {
+        ClusterRestoreRecord restore = new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions());
+        return create(topic, restore, true)
+                .thenCompose(valid -> PartitionCalls.gather(
+                        numbers(restore), partition -> store.run(objects -> adopt(objects, newId, partition))))
+                .thenCompose(
+                        partitions -> create(topic, restore, request.dryRun()).thenApply(created -> partitions));
+    }
+
+    private CompletableFuture<Void> create(
+            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
+        return controller
+                .run(machine -> machine.restoreTopic(topic, restore, validateOnly))
+                .thenAccept(result -> {
+                    if (result.errorCode() != ErrorCode.NONE.code()) {
+                        throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());
+                    }
+                });
+    }
+
+    private Partition adopt(ObjectStore objects, UUID newId, int partition) throws IOException {
+        Backups backups = new Backups(objects);
+        SavedPartition saved = backups.partition(new Origin(request.clusterId(), request.topicId(), partition));
+        Set<String> keys = backups.keysAround(saved);
+        SavedPartition base = saved.adopt(object -> keys.contains(object.key()));
+        if (!request.dryRun()) {
+            backups.saveBase(new Origin(image.clusterId(), newId, partition), base);
+        }
+        return summary(base, keys);
+    }
+
+    /** The partitions as an earlier request restored them. */
+    private CompletableFuture<List<Partition>> describe(ClusterRestoreRecord earlier) {
+        return PartitionCalls.gather(
+                numbers(earlier),
+                partition -> store.run(objects -> {
+                    Backups backups = new Backups(objects);
+                    SavedPartition base = backups.base(new Origin(image.clusterId(), earlier.topicId(), partition))
+                            .orElse(SavedPartition.EMPTY);
+                    return summary(base, backups.keysAround(base));
+                }));
+    }
+
+    private static List<Integer> numbers(ClusterRestoreRecord restore) {
+        return IntStream.range(0, restore.partitions()).boxed().toList();
+    }
+
+    private static Partition summary(SavedPartition base, Set<String> keys) {
+        List<RemoteObject> objects = base.manifest().objects();
+        return new Partition(
+                base.logStartOffset(),
+                base.endOffset(),
+                objects.stream().mapToLong(RemoteObject::maxTimestamp).max().orElse(-1),
+                base.manifest().sizeInBytes(),
+                (int) objects.stream()
+                        .filter(object -> !keys.contains(object.key()))
+                        .count());
+    }
+
+    /** A group may have read records that were never uploaded. New records reuse their offsets, and it must not skip those. */
+    private static RestoreTopicResponse respond(
+            boolean existed, List<Partition> partitions, List<SavedOffsets.Offset> saved) {
+        List<Offset> offsets = saved.stream()
+                .filter(offset -> offset.partition() < partitions.size())
+                .map(offset -> new Offset(
+                        offset.group(),
+                        offset.partition(),
+                        Math.min(
+                                offset.offset(),
+                                partitions.get(offset.partition()).endOffset()),
+                        offset.metadata()))
+                .toList();
+        return RestoreTopicResponse.builder()
+                .existed(existed)
+                .partitions(partitions)
+                .offsets(offsets)
+                .build();
+    }
+}

@@ -1,0 +1,71 @@
+package io.flotilla.log.remote.backup;
+
+import io.flotilla.log.meta.Ids;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStore.Listed;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.wire.message.SavedTopic;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One page of the topics that clusters have saved in a store. A topic appears once for each of its revisions, which is almost always
+ * once.
+ *
+ * @param problems about saved topics that cannot be read
+ * @param cursor where the next page starts; null after the last
+ */
+public record Catalog(
+        List<Entry> topics, List<String> problems, @Nullable String cursor) {
+    /** Each topic costs a request. */
+    private static final int MAX_TOPICS = 50;
+
+    private static final Pattern TOPIC_KEY =
+            Pattern.compile("((?:[\\w*+-]|%\\p{XDigit}{2})+)/([\\w-]{22})/" + Backups.TOPIC + "/[\\d-]+");
+
+    /** A saved topic, and whose it is. */
+    public record Entry(String clusterId, UUID topicId, SavedTopic topic) {}
+
+    /**
+     * Reads a page. Blocks.
+     *
+     * @param cursor empty for the first page
+     */
+    public static Catalog read(ObjectStore store, String cursor) throws ObjectStoreException {
+        ObjectStore.Page page = store.list("", cursor);
+        List<Entry> topics = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (Listed object : page.objects()) {
+            Matcher key = TOPIC_KEY.matcher(object.key());
+            if (!key.matches()) {
+                continue;
+            }
+            try {
+                topics.add(new Entry(
+                        URLDecoder.decode(key.group(1), StandardCharsets.UTF_8),
+                        Ids.parse(key.group(2)),
+                        new Folders(store).read(object, Backups::readTopic)));
+            } catch (CorruptObjectException e) {
+                problems.add(String.valueOf(e.getMessage()));
+            }
+            if (topics.size() == MAX_TOPICS) {
+                return new Catalog(topics, problems, object.key());
+            }
+        }
+        return new Catalog(topics, problems, page.hasMore() ? skipRecords(page.lastKey()) : null);
+    }
+
+    /** A key after which the next topic starts, so that a topic costs one listing however many objects it has. */
+    private static String skipRecords(String key) {
+        String[] parts = key.split("/", -1);
+        boolean pastSettings = parts.length > 3 && parts[2].compareTo(Backups.TOPIC) > 0 && parts[2].compareTo("~") < 0;
+        return pastSettings ? parts[0] + "/" + parts[1] + "/~" : key;
+    }
+}

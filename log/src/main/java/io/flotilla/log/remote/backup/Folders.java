@@ -1,0 +1,99 @@
+package io.flotilla.log.remote.backup;
+
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStore.Listed;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.zip.CRC32C;
+
+/** Keeps the revisions of a value under one prefix, its folder, each with a checksum and a format version. Blocks; thread-safe. */
+final class Folders {
+    /** The format version that this release writes and reads. */
+    static final short VERSION = 0;
+
+    private static final int MAGIC = 0x464c424b; // "FLBK"
+    private static final int CHECKED_FROM = 8;
+    private static final int HEADER_BYTES = CHECKED_FROM + Short.BYTES;
+
+    /** Fits the manifest of four million objects. */
+    private static final int MAX_BYTES = 256 << 20;
+
+    private final ObjectStore store;
+
+    Folders(ObjectStore store) {
+        this.store = store;
+    }
+
+    /** Stores a revision, and then deletes the earlier ones. */
+    void save(String folder, Revision revision, Consumer<ByteBuf> writer) throws ObjectStoreException {
+        ByteBuf out = Unpooled.buffer().writeInt(MAGIC).writeInt(0).writeShort(VERSION);
+        writer.accept(out);
+        out.setInt(Integer.BYTES, crcOf(out));
+        String key = folder + revision;
+        store.put(key, ObjectStore.Content.of(ByteBufUtil.getBytes(out)));
+        deleteBefore(folder, revision);
+    }
+
+    void deleteBefore(String folder, Revision revision) throws ObjectStoreException {
+        String limit = folder + revision;
+        List<String> earlier = store.list(folder, "").objects().stream()
+                .map(Listed::key)
+                .filter(key -> key.compareTo(limit) < 0)
+                .toList();
+        if (!earlier.isEmpty()) {
+            store.delete(earlier);
+        }
+    }
+
+    /** Reads the newest revision, if there is any. */
+    <T> Optional<T> newest(String folder, Function<ByteBuf, T> reader) throws IOException {
+        List<Listed> revisions = listAll(folder);
+        return revisions.isEmpty() ? Optional.empty() : Optional.of(read(revisions.get(revisions.size() - 1), reader));
+    }
+
+    <T> T read(Listed object, Function<ByteBuf, T> reader) throws ObjectStoreException, CorruptObjectException {
+        String key = object.key();
+        if (object.size() < HEADER_BYTES || object.size() > MAX_BYTES) {
+            throw new CorruptObjectException(key, "has " + object.size() + " bytes");
+        }
+        ByteBuf in = Unpooled.wrappedBuffer(store.get(key, 0, (int) object.size()));
+        if (in.readableBytes() < HEADER_BYTES || in.readInt() != MAGIC || in.readInt() != crcOf(in)) {
+            throw new CorruptObjectException(key, "fails its CRC");
+        }
+        short version = in.readShort();
+        if (version != VERSION) {
+            throw new CorruptObjectException(
+                    key, "has format version " + version + ", and this release reads only version " + VERSION);
+        }
+        try {
+            return reader.apply(in);
+        } catch (RuntimeException e) {
+            throw new CorruptObjectException(key, "is malformed: " + e.getMessage());
+        }
+    }
+
+    List<Listed> listAll(String prefix) throws ObjectStoreException {
+        ObjectStore.Page page = store.list(prefix, "");
+        List<Listed> all = new ArrayList<>(page.objects());
+        while (page.hasMore()) {
+            page = store.list(prefix, page.lastKey());
+            all.addAll(page.objects());
+        }
+        return all;
+    }
+
+    private static int crcOf(ByteBuf whole) {
+        CRC32C crc = new CRC32C();
+        crc.update(whole.nioBuffer(CHECKED_FROM, whole.writerIndex() - CHECKED_FROM));
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,48 @@
+package io.flotilla.log.remote.backup;
+
+import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestCodec;
+import io.flotilla.log.remote.RemoteObject;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** A partition's committed log start and manifest: all that a restore needs to know of it. */
+public record SavedPartition(long logStartOffset, Manifest manifest) {
+    /** A partition that never saved anything. */
+    public static final SavedPartition EMPTY = new SavedPartition(0, Manifest.EMPTY);
+
+    /** Where a restored log continues. */
+    public long endOffset() {
+        return Math.max(logStartOffset, manifest.endOffset());
+    }
+
+    /**
+     * The state in which a restored log begins: it has no Raft entries, so its index is its end offset, and its term is above every
+     * leader epoch of its records. It starts at the first object that still exists, because retention may have deleted others since
+     * the save.
+     */
+    public SavedPartition adopt(Predicate<RemoteObject> exists) {
+        long end = endOffset();
+        if (end == 0) {
+            return EMPTY;
+        }
+        List<RemoteObject> objects = manifest.from(logStartOffset).stream()
+                .dropWhile(exists.negate())
+                .toList();
+        long start = objects.isEmpty()
+                ? end
+                : Math.max(logStartOffset, objects.get(0).baseOffset());
+        List<EpochStart> epochs = objects.isEmpty() ? List.of() : manifest.epochs();
+        return new SavedPartition(start, new Manifest(end, manifest.term() + 1, objects, epochs, end, end));
+    }
+
+    void write(ByteBuf out) {
+        ManifestCodec.write(out.writeLong(logStartOffset), manifest);
+    }
+
+    static SavedPartition read(ByteBuf in) {
+        return new SavedPartition(in.readLong(), ManifestCodec.read(in));
+    }
+}

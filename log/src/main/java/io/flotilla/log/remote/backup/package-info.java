@@ -1,0 +1,8 @@
+/**
+ * What a cluster saves in the object store besides records, so that another cluster can restore its tiered topics: settings, manifests
+ * and committed offsets. {@code docs/tiered-formats.md} has the keys and layouts.
+ */
+@NullMarked
+package io.flotilla.log.remote.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,24 @@
+# Creates a topic from what another cluster saved in the object store. Repeating it changes nothing and gets the same partitions.
+# Answered by the metadata leader. Needs ALTER on the cluster.
+api 32071 RestoreTopic versions 0 flexible 0+
+request
+  name               string
+  clusterId          string
+  topicId            uuid          # in that cluster
+  replicationFactor  int16 = -1    # -1: as saved
+  dryRun             bool
+response
+  errorCode          int16
+  errorMessage       string? = null
+  existed            bool          # an earlier request restored it
+  partitions         []Partition   # in order
+    startOffset      int64
+    endOffset        int64
+    maxTimestamp     int64         # -1 without records
+    bytes            int64
+    missingObjects   int32         # gone from the store, between objects that are there
+  offsets            []Offset      # for the caller to commit; none is beyond its partition's end
+    group            string
+    partition        int32
+    offset           int64
+    metadata         string
