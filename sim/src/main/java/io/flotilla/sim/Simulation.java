@@ -148,7 +148,7 @@ final class Simulation {
         history.add(new Event.Healed());
         world.note("all faults are over");
         workloads.forEach(Workload::conclude);
-        runUntil(() -> unfinished() == null, PATIENCE_SECONDS, this::unfinished);
+        runUntil(() -> unfinished() == null, clientSeconds(), this::unfinished);
         clients.forEach(client -> client.process().die());
         runFor(1);
         faults.losePowerEverywhere();
@@ -177,8 +177,13 @@ final class Simulation {
                 PATIENCE_SECONDS,
                 () -> "broker " + broker.id() + ", whose disk hangs, leads " + cluster.ledBy(broker, WRITTEN));
         workloads.forEach(Workload::conclude);
-        runUntil(() -> unfinishedByClients() == null, PATIENCE_SECONDS, this::unfinishedByClients);
+        runUntil(() -> unfinishedByClients() == null, clientSeconds(), this::unfinishedByClients);
         end.run();
+    }
+
+    /** The time for clients to finish. The consumer's readers take turns on a connection, and each turn gets one tiny object. */
+    private int clientSeconds() {
+        return cluster.objectStore() == null ? PATIENCE_SECONDS : 4 * PATIENCE_SECONDS;
     }
 
     private void createTopics() {
