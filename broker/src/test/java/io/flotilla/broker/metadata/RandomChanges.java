@@ -56,7 +56,8 @@ final class RandomChanges {
             return new ClusterRemoteDeletionRecord(new UUID(0, random.nextInt(3)), random.nextBoolean());
         }
         if (random.nextInt(30) == 0) {
-            return new ClusterRestoreRecord(new UUID(0, random.nextInt(3)), new UUID(1, random.nextInt(3)), 1);
+            return new ClusterRestoreRecord(
+                    new UUID(0, random.nextInt(3)), new UUID(1, random.nextInt(3)), 1 + random.nextInt(3));
         }
         return switch (random.nextInt(17)) {
             case 0 -> new ClusterIdRecord("cluster-" + random.nextInt(9), random.nextBoolean());
