@@ -48,6 +48,15 @@ class LocalClusterTest {
     }
 
     @Test
+    void everyBrokerGetsAConsoleUnlessItIsTurnedOff() throws Exception {
+        LocalCluster grown = new ClusterGrowth(LocalCluster.create(dir, 1, basePort), 1).create();
+
+        assertThat(grown.brokers().get(1).consoleUrl()).contains("http://127.0.0.1:" + (basePort + 653));
+        assertThat(grown.with(Map.of("console.listener", "")).brokers())
+                .allMatch(broker -> broker.consoleUrl().isEmpty());
+    }
+
+    @Test
     void theFilesOfANewClusterNameAllItsBrokers() throws Exception {
         LocalCluster cluster = LocalCluster.create(dir, 5, 19_000);
 
@@ -190,11 +199,13 @@ class LocalClusterTest {
         assertThat(bystander).exists();
     }
 
-    /** A base port with free ports after it, also where metrics go. */
+    /** A base port with free ports after it, also where metrics and consoles go. */
     private static int freePorts() throws IOException {
         for (int port = 21_000; port < 40_000; port += 10) {
             if (free(port)
                     && free(port + 1)
+                    && free(port + LocalCluster.CONSOLE_OFFSET)
+                    && free(port + 1 + LocalCluster.CONSOLE_OFFSET)
                     && free(port + LocalCluster.METRICS_OFFSET)
                     && free(port + 1 + LocalCluster.METRICS_OFFSET)) {
                 return port;
