@@ -510,6 +510,7 @@ public final class Replica extends ReplicaView {
                 shard.electionLog().lost(name, newTerm);
                 lead(false);
                 endWaits(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+                repair.leadershipLost();
             } else if (anotherTerm) {
                 // Who waits to read may have waited for just this leader epoch, or knows an old one only.
                 reads.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);

@@ -35,6 +35,9 @@ final class ReplicaRepair {
     /** Damaged segment files, the first of which is being repaired. */
     private final Map<Path, Damage> damaged = new LinkedHashMap<>();
 
+    /** The spot for which the log is to be re-replicated once this replica no longer leads, or null. Lasts until the next retry. */
+    private DamagedSpot awaitsHandOver;
+
     ReplicaRepair(Replica replica, PartitionLog log, PeerCopies peers, LogThrottle logThrottle) {
         this.replica = replica;
         this.log = log;
@@ -62,8 +65,18 @@ final class ReplicaRepair {
         }
     }
 
+    /** This replica no longer leads. Acts at once, because the balancer may give the leadership back before the next retry. */
+    void leadershipLost() {
+        DamagedSpot spot = awaitsHandOver;
+        awaitsHandOver = null;
+        if (spot != null) {
+            considerRebuild(spot, members());
+        }
+    }
+
     /** Looks for damage in the first of the segments. */
     private void look() {
+        awaitsHandOver = null;
         if (!replica.isServing() || damaged.isEmpty()) {
             damaged.clear();
             replica.loss = null;
@@ -161,17 +174,26 @@ final class ReplicaRepair {
                                     && positions.entrySet().stream().allMatch(other -> {
                                         RangeChecksumResponse answer = other.getValue();
                                         boolean goesFirst = answer.repairing() && peers.isBefore(other.getKey());
-                                        return answer.durableIndex() >= committed && !goesFirst;
+                                        return holds(answer, committed) && !goesFirst;
                                     });
                             boolean compacted = canGo
                                     && (spot.index() <= log.alteredIndex()
                                             || positions.values().stream()
                                                     .anyMatch(other -> other.alteredIndex() >= spot.index()));
-                            if (compacted && replica.isServing() && !replica.isLeading()) {
+                            if (compacted && replica.isLeading()) {
+                                awaitsHandOver = spot;
+                            } else if (compacted && replica.isServing()) {
                                 replica.beginAnew("it cannot be repaired in place, so it is re-replicated");
                             }
                         },
                         replica.loop());
+    }
+
+    /** With write caching the newest entries may never be synced. A replica that is no full member reports a negative durable index. */
+    private boolean holds(RangeChecksumResponse other, long index) {
+        return replica.config().writeCaching()
+                ? other.durableIndex() >= 0 && other.commitIndex() >= index
+                : other.durableIndex() >= index;
     }
 
     private void later(Damage damage, String why) {

@@ -121,6 +121,64 @@ class RebuildTest {
         awaitCopiedAnew(leader);
     }
 
+    /** By the next retry, the balancer may have given the leadership back. */
+    @Test
+    void aLeaderIsReplicatedAgainAsSoonAsAnotherTakesOver() throws IOException {
+        int leader = cluster.awaitLeader();
+        int follower = leader % 3 + 1;
+        int other = follower % 3 + 1;
+        fillAsIfCompacted(leader);
+        cluster.loseMessages(follower, true);
+        cluster.loseMessages(other, true);
+        damage(leader);
+        cluster.loop.advance(1_000);
+        cluster.loseMessages(follower, false);
+        cluster.loseMessages(other, false);
+        cluster.loop.advance(600);
+
+        cluster.loop.execute(() -> cluster.replica(leader).group().transferLeadership(follower));
+        cluster.loop.advance(200);
+
+        assertThat(isCopiedAnew(leader)).isTrue();
+    }
+
+    @Test
+    void doesNotWaitForSyncsThatWriteCachingLeavesOut() throws IOException {
+        cacheWrites();
+        int leader = cluster.awaitLeader();
+        int damaged = leader % 3 + 1;
+        fillAsIfCompacted(leader);
+
+        damage(damaged);
+
+        awaitCopiedAnew(damaged);
+    }
+
+    /** It has synced entries that the others hold only in the page cache. */
+    @Test
+    void aLogThatCannotBeOpenedIsReplicatedAgainWithWriteCaching() throws IOException {
+        cacheWrites();
+        int leader = cluster.awaitLeader();
+        int damaged = leader % 3 + 1;
+        fillAsIfCompacted(leader);
+        long committed = cluster.replica(leader).log().committedIndex();
+        cluster.loop.execute(() -> cluster.replica(damaged).log().sync());
+        cluster.await(() -> cluster.replica(damaged).log().commitMark() == committed);
+        cluster.broker(damaged).directory("/data").markCommitted();
+        cluster.loop.advance(1_000);
+        cluster.stop(damaged);
+        flipNewest(damaged, ".snapshot", 20);
+        flipNewest(damaged, ".log", 100);
+
+        cluster.start(damaged);
+
+        awaitCopiedAnew(damaged);
+    }
+
+    private void cacheWrites() {
+        cluster.configureTopic(Map.of("segment.bytes", String.valueOf(SEGMENT_BYTES), "write.caching", "true"));
+    }
+
     /** The other could decide nothing without it. */
     @Test
     void oneOfTwoStaysAsItIs() throws IOException {
@@ -188,12 +246,15 @@ class RebuildTest {
         cluster.deleteRecords(leader, 12);
         cluster.await(() -> cluster.replica(broker).logStartOffset() == 12);
         cluster.stop(broker);
+        flipNewest(broker, ".snapshot", 20);
+    }
+
+    private void flipNewest(int broker, String suffix, int position) throws IOException {
         Path log = DATA.resolve(TestCluster.TOPIC + "-0");
         MemoryFileSystem files = cluster.broker(broker).files;
-        List<String> snapshots = files.list(log).stream()
-                .filter(name -> name.endsWith(".snapshot"))
-                .toList();
-        files.flip(log.resolve(snapshots.get(snapshots.size() - 1)), 20, 1);
+        List<String> names =
+                files.list(log).stream().filter(name -> name.endsWith(suffix)).toList();
+        files.flip(log.resolve(names.get(names.size() - 1)), position, 1);
     }
 
     @Test

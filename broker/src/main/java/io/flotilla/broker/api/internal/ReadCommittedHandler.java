@@ -49,6 +49,8 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
 
     /** Where compaction has been there may be other bytes than the one who asks has to repair. */
     private static CompletableFuture<ReadResult> read(PartitionLog log, long firstIndex, int maxBytes) {
+        // If this does not repair the other log, that is re-replicated, but only after this one has synced as much.
+        log.sync();
         return firstIndex <= log.alteredIndex()
                 ? CompletableFuture.completedFuture(new ReadResult.OutOfRange())
                 : log.readEntries(firstIndex, log.committedIndex(), maxBytes);
