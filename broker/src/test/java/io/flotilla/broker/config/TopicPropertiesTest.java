@@ -1,7 +1,6 @@
 package io.flotilla.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.broker.config.TopicProperty.Synonym;
@@ -92,13 +91,11 @@ class TopicPropertiesTest {
         }
     }
 
-    /** Its settings come with topics that are copied from Kafka; nobody is to believe that it is on. */
     @Test
-    void tieredStorageCanBeOffOnly() {
+    void tieredStorageTakesKafkasValues() {
         assertThat(TopicProperties.REMOTE_STORAGE.property().parse("false")).isFalse();
         assertThat(TopicProperties.LOCAL_RETENTION_MS.property().parse("-2")).isEqualTo(-2);
-        assertThatThrownBy(() -> TopicProperties.REMOTE_STORAGE.property().parse("true"))
-                .hasMessageContaining("must be false");
+        assertThat(TopicProperties.REMOTE_STORAGE.property().parse("true")).isTrue();
     }
 
     @Test
