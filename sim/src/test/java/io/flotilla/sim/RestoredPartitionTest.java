@@ -2,6 +2,9 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.SavedPartition;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.remote.EpochStart;
@@ -9,9 +12,6 @@ import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.log.remote.backup.Backups;
-import io.flotilla.log.remote.backup.Revision;
-import io.flotilla.log.remote.backup.SavedPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;

@@ -2,12 +2,12 @@ package io.flotilla.broker.lifecycle;
 
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.SavedPartition;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.log.remote.backup.Backups;
-import io.flotilla.log.remote.backup.SavedPartition;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.quorum.Configuration;

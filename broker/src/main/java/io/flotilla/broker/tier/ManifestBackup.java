@@ -1,9 +1,9 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.SavedPartition;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.remote.backup.Backups;
-import io.flotilla.log.remote.backup.Revision;
-import io.flotilla.log.remote.backup.SavedPartition;
 import java.util.concurrent.CompletableFuture;
 
 /**

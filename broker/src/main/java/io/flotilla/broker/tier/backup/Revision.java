@@ -1,4 +1,4 @@
-package io.flotilla.log.remote.backup;
+package io.flotilla.broker.tier.backup;
 
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package io.flotilla.log.remote.backup;
+package io.flotilla.broker.tier.backup;
 
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;

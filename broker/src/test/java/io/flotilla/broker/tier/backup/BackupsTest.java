@@ -1,4 +1,4 @@
-package io.flotilla.log.remote.backup;
+package io.flotilla.broker.tier.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

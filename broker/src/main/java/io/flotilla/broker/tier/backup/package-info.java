@@ -3,6 +3,6 @@
  * and committed offsets. {@code docs/tiered-formats.md} has the keys and layouts.
  */
 @NullMarked
-package io.flotilla.log.remote.backup;
+package io.flotilla.broker.tier.backup;
 
 import org.jspecify.annotations.NullMarked;
