@@ -120,8 +120,9 @@ final class Oracle {
         }
     }
 
-    private static boolean endsInBadSector(SimBroker machine, Replica replica) {
-        return machine.disk().hasHadBadSectors()
+    /** A broker cannot tell a read that fails once from a bad sector. Either way it stops the replica and opens it again. */
+    private static boolean hasUnreadableEnd(SimBroker machine, Replica replica) {
+        return (machine.disk().hasHadBadSectors() || machine.hasFailedToRead())
                 && replica.failure().contains("the end of its last segment cannot be read");
     }
 
@@ -161,7 +162,7 @@ final class Oracle {
     }
 
     private void look(SimBroker machine, Replica replica, Seen before) {
-        if (replica.isFailed() && machine.hasGoodDisk() && !endsInBadSector(machine, replica)) {
+        if (replica.isFailed() && machine.hasGoodDisk() && !hasUnreadableEnd(machine, replica)) {
             world.fail(where(machine, replica) + " has stopped: " + replica.failure(), null);
         }
         if (replica.isRepairing() && machine.disk().isSound()) {

@@ -98,7 +98,7 @@ final class SimBroker {
     }
 
     /** Could not read something since the process started: what it was opening then stays closed until a restart. */
-    private boolean hasFailedToRead() {
+    boolean hasFailedToRead() {
         return disk.failedReads() > failedReadsBefore;
     }
 
