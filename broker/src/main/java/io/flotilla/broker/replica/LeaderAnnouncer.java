@@ -74,6 +74,8 @@ final class LeaderAnnouncer implements Shard.LeaderSink {
         loop.execute(() -> {
             if (!reporting) {
                 reporting = true;
+                // Resignations were not noted so far. The full report withdraws them elsewhere.
+                leaders.retainOnly(nodeId, own.keySet());
                 own.values().forEach(report -> report.applyTo(leaders, nodeId));
                 nodes.forEach(this::sendAll);
             }

@@ -95,6 +95,23 @@ class LeaderAnnouncerTest {
     }
 
     @Test
+    void theUpgradeWithdrawsEndedLeadershipsOnTheBrokerItselfToo() {
+        Leaders here = new Leaders();
+        LeaderAnnouncer upgraded = announcer(1, here);
+        for (PartitionId partition : List.of(FIRST, SECOND)) {
+            upgraded.known(partition, 1, 7);
+            upgraded.inSync(partition, 7, NodeSet.of(1, 2));
+        }
+        upgraded.inSync(SECOND, 7, NodeSet.EMPTY);
+
+        upgraded.enableReports();
+        loop.run();
+
+        assertThat(here.leader(FIRST)).isEqualTo(new Leader(1, 7));
+        assertThat(here.leader(SECOND)).isNull();
+    }
+
+    @Test
     void aFullReportWithdrawsWhatEndedWhileTheLinkWasDown() {
         announcer.enableReports();
         announcer.repeatTo(2);
