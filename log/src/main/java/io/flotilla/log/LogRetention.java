@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.model.LogListener;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
@@ -19,6 +20,7 @@ public final class LogRetention {
     private final LogWriter writer;
     private final PendingSnapshots snapshots;
     private final LogRules rules;
+    private final LogListener listener;
 
     /** The offset below which segments were last released. */
     private long releasedBelow;
@@ -26,7 +28,8 @@ public final class LogRetention {
     /** Those forgotten since that was last written down. */
     private int forgottenProducers;
 
-    LogRetention(PartitionLog log, LogWriter writer, PendingSnapshots snapshots, LogRules rules) {
+    LogRetention(PartitionLog log, LogWriter writer, PendingSnapshots snapshots, LogRules rules, LogListener listener) {
+        this.listener = listener;
         this.rules = rules;
         this.releasedBelow = rules.dropsSegmentsBelow(log.state());
         this.log = log;
@@ -66,8 +69,20 @@ public final class LogRetention {
             // Else the active segment would be kept with nothing in it that counts.
             log.roll();
         }
-        // During a swap the file of one that goes may hold records of the next one already, which stay.
-        log.compaction().afterSwap(this::removeOldSegments);
+        if (log.compaction().isSwapping()) {
+            // During a swap the file of one that goes may hold records of the next one already, which stay.
+            log.compaction().afterSwap(this::removeOldSegmentsAndReport);
+        } else {
+            removeOldSegments();
+        }
+    }
+
+    private void removeOldSegmentsAndReport() {
+        long firstIndex = log.firstIndex();
+        removeOldSegments();
+        if (log.firstIndex() > firstIndex) {
+            listener.droppedSegments();
+        }
     }
 
     /**

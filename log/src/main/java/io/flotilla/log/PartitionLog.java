@@ -67,7 +67,7 @@ public final class PartitionLog extends LogView {
         readBy(new LogReads(this, store, loop, config.indexIntervalBytes()));
         repairs = new LogRepairs(this, store, loop, writer);
         compaction = new LogCompaction(this, store, writer, snapshots, removals);
-        retention = new LogRetention(this, writer, snapshots, store.rules());
+        retention = new LogRetention(this, writer, snapshots, store.rules(), listener);
         if (store.flusher().failure() != null) {
             writer.abandon(store.flusher().failure());
         } else {

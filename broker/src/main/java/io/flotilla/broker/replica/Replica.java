@@ -590,6 +590,11 @@ public final class Replica extends ReplicaView {
         }
 
         @Override
+        public void droppedSegments() {
+            group.compacted(log.firstIndex());
+        }
+
+        @Override
         public void failed(LogFailure cause) {
             group.fail(new LogFailedException(cause));
             if (cause.kind() == LogFailure.Kind.UNREADABLE) {

@@ -27,6 +27,13 @@ public final class Batches {
         return build(new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT), timestamp, values);
     }
 
+    /** A batch of one record with a key. */
+    public static ByteBuf keyed(String key, String value) {
+        try (RecordBatchBuilder builder = new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT)) {
+            return builder.append(TIMESTAMP, key, value).build();
+        }
+    }
+
     /** A compressed batch. */
     public static ByteBuf compressed(Compression compression, String... values) {
         return build(

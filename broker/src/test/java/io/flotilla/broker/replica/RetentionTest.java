@@ -3,13 +3,19 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.compact.CompactionPlan;
+import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -245,5 +251,34 @@ class RetentionTest {
         cluster.start(away);
         cluster.awaitEqualReplicas();
         assertStart(TestCluster.TOPIC, 3, 3);
+    }
+
+    @Test
+    void aLeaderThatDropsSegmentsAfterASwapLeadsWhoeverStillNeedsThem() throws IOException {
+        int away = leader % 3 + 1;
+        int follower = away % 3 + 1;
+        cluster.stop(away);
+        for (int i = 0; i < 7; i++) {
+            cluster.produce(leader, Batches.keyed("key", "x".repeat(SEGMENT_BYTES / 3)));
+        }
+        PartitionLog log = cluster.replica(leader).log();
+        CompactionPlan plan =
+                log.compaction().plan(new CompactionSettings(0, 0, -1, 1 << 20), 0, cluster.loop.millis());
+        try (Compactor compactor = new Compactor(log.compaction().files(), plan)) {
+            Compactor.Progress.Compacted compacted = (Compactor.Progress.Compacted) compactor.step(1 << 20);
+            // The deletion commits while the swap waits for the leader's disk.
+            cluster.broker(follower).holdDisk();
+            cluster.sendDeleteRecords(leader, 6);
+            cluster.broker(leader).holdDisk();
+            CompletableFuture<Boolean> swapped = log.compaction().swap(compacted.segment());
+            cluster.broker(follower).releaseDisk();
+            cluster.await(() -> log.logStartOffset() == 6);
+            assertThat(log.firstIndex()).isEqualTo(1);
+            cluster.broker(leader).releaseDisk();
+            cluster.await(swapped::isDone);
+        }
+        cluster.start(away);
+        cluster.awaitEqualReplicas();
+        assertStart(TestCluster.TOPIC, 6, 1);
     }
 }

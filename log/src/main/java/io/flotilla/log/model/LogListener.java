@@ -9,6 +9,12 @@ public interface LogListener {
     void durable(long lastIndex, int term);
 
     /**
+     * The log dropped segments that had to wait for a compaction's swap, so its first index rose outside any call of its owner. Otherwise
+     * it rises only while the owner starts the log, commits, or installs a snapshot.
+     */
+    default void droppedSegments() {}
+
+    /**
      * The log's directory failed and takes no more writes. Nothing not reported durable may be assumed to be on disk, and
      * nothing more will be reported. Memory and files can still be read. Called at most once.
      */
