@@ -92,6 +92,11 @@ final class SimBroker {
         return broker != null && broker.ready().isDone();
     }
 
+    /** It was told to stop, and its process has not ended yet. */
+    boolean isStopping() {
+        return stopping;
+    }
+
     /** Its disk has not failed since the process started. */
     boolean hasGoodDisk() {
         return disk.failures() == failuresBefore;

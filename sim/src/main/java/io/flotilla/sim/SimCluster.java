@@ -216,6 +216,9 @@ final class SimCluster {
             if (!broker.isReady()) {
                 return "broker " + broker.id() + " is not ready";
             }
+            if (broker.isStopping()) {
+                return "broker " + broker.id() + " is still stopping";
+            }
             for (Replica replica : broker.broker().replicas().all()) {
                 if (replica.isFailed()) {
                     return replica.name() + " on broker " + broker.id() + " has stopped";
