@@ -19,6 +19,7 @@ response
   alteredIndex  int64      = -1    # compaction may have changed entries up to this one: other replicas may hold other bytes
   cleanedIndex  int64      = -1 tag 0   # compaction has removed here what later entries up to this one make obsolete
   membersIndex  int64      = -1 tag 1   # entry from which on the members are those that are in force here
+  voters        []int32    tag 2        # the voters among those members; empty if this is not a full member
   firstIndex    int64      = -1
   lastIndex     int64      = -1    # firstIndex - 1: nothing more is committed
   firstOffset   int64      = -1    # records in the range have offsets from this one

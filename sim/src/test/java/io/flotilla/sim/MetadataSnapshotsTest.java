@@ -142,16 +142,31 @@ class MetadataSnapshotsTest {
         start();
         cluster.run(2_000);
         cluster.broker(1).kill();
-        Path segment = LOG.resolve("00000000000000000000.log");
-        byte[] bytes = SmallFiles.read(cluster.broker(1).disk().files(), segment);
-        bytes[bytes.length / 2] ^= 1;
-        SmallFiles.write(cluster.broker(1).disk().files(), segment, ByteBuffer.wrap(bytes));
+        corruptLog(1);
         awaitLeaderOtherThan(1);
         changeUntilDropped();
         cluster.broker(1).start();
         awaitEqualImages(1, 2, 3);
         assertThat(cluster.broker(1).disk().files().list(DATA))
                 .anyMatch(name -> name.startsWith("__cluster_metadata") && name.endsWith("-stray"));
+    }
+
+    @Test
+    void aCorruptLogWaitsForTheCurrentVotersAndNotForTheConfiguredOnes() throws IOException {
+        start();
+        SimBroker learner = cluster.add(CalmCluster.VOTERS);
+        SimBroker corrupt = cluster.add(CalmCluster.VOTERS + ",4@10.0.0.4:9092,6@10.0.0.6:9092");
+        awaitEqualImages(learner.id(), corrupt.id());
+        cluster.run(2_000);
+        corrupt.kill();
+        corruptLog(corrupt.id());
+        changeUntilDropped();
+        cluster.broker(2).kill();
+        corrupt.start();
+        cluster.run(5_000);
+        assertThat(corrupt.disk().files().list(DATA)).noneMatch(name -> name.endsWith("-stray"));
+        cluster.broker(2).start();
+        awaitEqualImages(corrupt.id());
     }
 
     @Test
@@ -177,6 +192,13 @@ class MetadataSnapshotsTest {
     private void start() {
         cluster.start(3);
         assertThat(create("kept")).isEqualTo(ErrorCode.NONE);
+    }
+
+    private void corruptLog(int broker) throws IOException {
+        Path segment = LOG.resolve("00000000000000000000.log");
+        byte[] bytes = SmallFiles.read(cluster.broker(broker).disk().files(), segment);
+        bytes[bytes.length / 2] ^= 1;
+        SmallFiles.write(cluster.broker(broker).disk().files(), segment, ByteBuffer.wrap(bytes));
     }
 
     private Replica metadata(int broker) {

@@ -9,9 +9,12 @@ import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.model.DamagedSpot;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.RepairResult;
+import io.flotilla.wire.message.RangeChecksumResponse;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -165,15 +168,21 @@ final class RepairBeforeOpening {
             return;
         }
         long committed = directory.journal().committed(logId.group());
-        peers.positions(members, id)
-                .whenCompleteAsync(
-                        (positions, failure) -> {
-                            boolean haveAll = failure == null
-                                    && positions.values().stream()
-                                            .allMatch(position -> position.durableIndex() >= committed);
+        peers.availablePositions(members, id)
+                .thenAcceptAsync(
+                        positions -> {
+                            List<Integer> needed = id.equals(PartitionId.METADATA)
+                                    ? votersAmong(members, positions.values())
+                                    : members;
+                            boolean haveAll = needed.size() >= LEAST_OTHERS
+                                    && needed.stream()
+                                            .map(positions::get)
+                                            .allMatch(position ->
+                                                    position != null && position.durableIndex() >= committed);
                             boolean fitsNot = haveAll
                                     && (isMisfit
-                                            || positions.values().stream()
+                                            || needed.stream()
+                                                    .map(positions::get)
                                                     .anyMatch(position -> position.alteredIndex() >= spot.index()
                                                             || position.startIndex() > spot.index()));
                             if (fitsNot && owner.wants()) {
@@ -183,6 +192,19 @@ final class RepairBeforeOpening {
                             }
                         },
                         blocking);
+    }
+
+    /**
+     * The brokers that vote according to the newest configuration in the answers; all of them if no answer names voters. Without its
+     * metadata a broker knows only {@code controller.quorum.voters}, which may name brokers that have lost their vote or are gone.
+     */
+    private static List<Integer> votersAmong(List<Integer> brokers, Collection<RangeChecksumResponse> answers) {
+        return answers.stream()
+                .filter(answer -> !answer.voters().isEmpty())
+                .max(Comparator.comparingLong(RangeChecksumResponse::membersIndex))
+                .map(newest ->
+                        brokers.stream().filter(newest.voters()::contains).toList())
+                .orElse(brokers);
     }
 
     private void beginAnew(DamagedSpot spot) {

@@ -3,6 +3,7 @@ package io.flotilla.broker.maintenance;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RangeChecksumResponse;
@@ -10,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
@@ -61,6 +63,11 @@ public final class RangeChecksums {
                 .alteredIndex(log.alteredIndex())
                 .cleanedIndex(log.cleanedIndex())
                 .membersIndex(log.configurationIndex());
+        if (replica.group().core().isFullMember()) {
+            NodeSet voters = replica.group().core().configuration().voters();
+            answer.voters(
+                    IntStream.range(0, voters.size()).mapToObj(voters::get).toList());
+        }
         if (next < log.firstIndex() || next > commitIndex + 1 || range.lastIndex() > commitIndex) {
             fail(ErrorCode.OFFSET_OUT_OF_RANGE, "entries " + log.firstIndex() + " to " + commitIndex + " are here");
             return;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /**
@@ -119,6 +120,16 @@ public final class PeerCopies {
                     answers.forEach((broker, answer) -> positions.put(broker, answer.join()));
                     return positions;
                 });
+    }
+
+    /** Like {@link #positions}, but leaves out the brokers that do not answer, and never fails. */
+    public CompletableFuture<Map<Integer, RangeChecksumResponse>> availablePositions(
+            List<Integer> asked, PartitionId partition) {
+        Map<Integer, RangeChecksumResponse> positions = new ConcurrentSkipListMap<>();
+        return CompletableFuture.allOf(asked.stream()
+                        .map(broker -> position(broker, partition).thenAccept(answer -> positions.put(broker, answer)))
+                        .toArray(CompletableFuture[]::new))
+                .handle((all, failure) -> positions);
     }
 
     public void damageFound() {
