@@ -549,6 +549,17 @@ public final class Replica extends ReplicaView {
             reconciler.changed(news);
         }
 
+        /** The others kept no tombstones for this replica while it was no member. The metadata log has none. */
+        @Override
+        public boolean keepsLogWhenAddedBack() {
+            if (!config.compact() || id.equals(PartitionId.METADATA)) {
+                return true;
+            }
+            beginAnew("it predates this broker's removal from the partition and may hold deleted records,"
+                    + " so it is re-replicated");
+            return false;
+        }
+
         @Override
         public void inSyncChanged(NodeSet inSync) {
             if (rules.announces(!inSync.isEmpty())) {

@@ -156,6 +156,32 @@ class TombstonesTest {
         assertThat(newest(4).get(DELETED)).isNull();
     }
 
+    @Test
+    void aKeyStaysDeletedOnABrokerThatMissedItsRemovalAndIsAddedBack() throws IOException {
+        int leader = cluster.awaitLeader();
+        int away = leader % 3 + 1;
+        int other = away % 3 + 1;
+        put(DELETED, "old");
+        fill(1);
+        cluster.stop(away);
+        cluster.reassign(leader, other);
+        cluster.await(() -> !cluster.assignment().isPending());
+        put(DELETED, null);
+        for (int round = 0; round < 2; round++) {
+            fill(8);
+            compact(leader);
+            compact(other);
+        }
+        assertThat(newest(leader)).doesNotContainKey(DELETED);
+
+        cluster.reassign(1, 2, 3);
+        cluster.start(away);
+        cluster.await(() -> !cluster.assignment().isPending());
+        cluster.awaitEqualReplicas();
+        assertThat(newest(away).keySet()).contains("filler 0").doesNotContain(DELETED);
+        assertThat(isCopiedAnew(away)).isTrue();
+    }
+
     // ---- a log from before its replica forgot its votes: the others may have dropped tombstones that it lacks
 
     private void forgetVotes(int broker) throws IOException {

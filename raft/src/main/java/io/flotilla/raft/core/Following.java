@@ -66,6 +66,37 @@ final class Following {
         }
     }
 
+    /** See {@link RaftCore#isAddedBackBy}. */
+    boolean isAddedBackBy(AppendRequest request) {
+        if (replica.isForgetful()
+                || isInstalling()
+                || request.term() < replica.term()
+                || !matches(request.prevIndex(), request.prevTerm())) {
+            return false;
+        }
+        List<EntryRef> entries = request.entries();
+        long agreedIndex = Math.max(request.prevIndex(), log.commitIndex());
+        int next = 0;
+        while (next < entries.size() && matchesEntry(entries.get(next))) {
+            agreedIndex = Math.max(agreedIndex, entries.get(next++).lastIndex());
+        }
+        Configuration before = null;
+        for (; next < entries.size(); next++) {
+            Configuration after = entries.get(next).configuration();
+            if (after != null) {
+                if (isLeftOutOf(before == null ? log.configurationAt(agreedIndex) : before) && !isLeftOutOf(after)) {
+                    return true;
+                }
+                before = after;
+            }
+        }
+        return false;
+    }
+
+    private boolean isLeftOutOf(Configuration configuration) {
+        return !configuration.members().isEmpty() && !configuration.members().contains(replica.id());
+    }
+
     /** True if the log agrees with the leader's up to {@code index}: what is committed always does (Raft 5.4). */
     private boolean matches(long index, int term) {
         if (index > log.commitIndex()) {

@@ -1,5 +1,6 @@
 package io.flotilla.raft.core;
 
+import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.quorum.Configuration;
@@ -374,6 +375,14 @@ public final class RaftCore {
     }
 
     // ---- messages
+
+    /**
+     * True if {@code request} would append a configuration that adds this replica back after a removal, so that its log predates that
+     * removal. Never true of a forgetful replica: a new one also copies the removals of its predecessors. Changes nothing.
+     */
+    public boolean isAddedBackBy(AppendRequest request) {
+        return following.isAddedBackBy(request);
+    }
 
     /** A message from the replica of this group on node {@code from}. */
     public void step(int from, RaftMessage message) {

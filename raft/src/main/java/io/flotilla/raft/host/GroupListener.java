@@ -28,6 +28,15 @@ public interface GroupListener {
     /** {@link io.flotilla.raft.core.RaftCore#copiedIndex} changed on a leader. */
     default void copied(long index) {}
 
+    /**
+     * The group removed this replica, and a leader now sends the entry that adds it back. Nobody counts on its log yet.
+     *
+     * @return false to drop those entries and replace the replica with an empty one; until then, each resend asks again
+     */
+    default boolean keepsLogWhenAddedBack() {
+        return true;
+    }
+
     /** A message of another node's was dropped because of what is in it. */
     void refused(int from, String reason);
 

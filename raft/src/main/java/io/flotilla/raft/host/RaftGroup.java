@@ -302,7 +302,12 @@ public final class RaftGroup {
         try {
             RaftMessage step = message instanceof AppendRequest append ? entries.open(append, payload) : message;
             receivedPayload = payload;
-            input(() -> core.step(from, step));
+            input(() -> {
+                if (!(step instanceof AppendRequest request && core.isAddedBackBy(request))
+                        || listener.keepsLogWhenAddedBack()) {
+                    core.step(from, step);
+                }
+            });
         } catch (IllegalArgumentException e) {
             // The fault is the sender's or the wire's, not this replica's. The leader sends again what got no answer.
             listener.refused(from, e.getMessage());
