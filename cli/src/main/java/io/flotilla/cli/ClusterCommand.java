@@ -6,6 +6,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.KafkaClient;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +43,8 @@ final class ClusterCommand implements Runnable {
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description =
-                    "The directory of a cluster on this machine (default: data/cluster beside bin/, or --bootstrap where a command has it).")
+            description = "The directory of a cluster on this machine (default: data/cluster beside bin/, or"
+                    + " ~/.local/state/flotilla/cluster if that is read-only; --bootstrap where a command has it).")
     private Path dir;
 
     @Override
@@ -154,7 +155,21 @@ final class ClusterCommand implements Runnable {
     }
 
     Path dir() {
-        return dir != null ? dir : home().resolve("data").resolve("cluster");
+        return dir != null ? dir : defaultDir();
+    }
+
+    /** Beside bin/ if a cluster is there or this user can create one; otherwise in the user's state directory. */
+    private static Path defaultDir() {
+        Path data = home().resolve("data");
+        Path cluster = data.resolve("cluster");
+        if (Files.exists(cluster) || Files.isWritable(Files.exists(data) ? data : home())) {
+            return cluster;
+        }
+        String state = System.getenv().getOrDefault("XDG_STATE_HOME", "");
+        String userHome = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        return (state.isEmpty() ? Path.of(userHome, ".local", "state") : Path.of(state))
+                .resolve("flotilla")
+                .resolve("cluster");
     }
 
     /** The directory above bin/, as the script tells it. */

@@ -1,7 +1,6 @@
 package io.flotilla.itests.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** The distribution, unpacked where a user might, and its command, used as the README says. */
 class CommandLineTest {
-    private static final Path BROKER_TARGET = Path.of("..", "broker", "target");
     private static final int METRICS_OFFSET = 552;
     private static final long LIMIT_SECONDS = 120;
 
@@ -42,15 +40,9 @@ class CommandLineTest {
 
     @BeforeEach
     void unpack() throws Exception {
-        Path archive;
-        try (Stream<Path> files = Files.exists(BROKER_TARGET) ? Files.list(BROKER_TARGET) : Stream.empty()) {
-            archive = files.filter(file -> file.toString().endsWith(".tar.gz"))
-                    .findFirst()
-                    .orElse(null);
-        }
-        assumeTrue(archive != null, "there is no distribution in broker/target; `mvn package` makes it");
+        Path archive = Distribution.archive();
         Path place = Files.createDirectory(dir.resolve("a place"));
-        Done unpacked = run(List.of("tar", "xzf", archive.toAbsolutePath().toString(), "-C", place.toString()), "");
+        Done unpacked = run(List.of("tar", "xzf", archive.toString(), "-C", place.toString()), "");
         assertThat(unpacked.exitCode()).as(unpacked.err()).isZero();
         try (Stream<Path> entries = Files.list(place)) {
             home = entries.findFirst().orElseThrow();
