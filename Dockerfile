@@ -1,13 +1,23 @@
-# An image of the distribution that `mvn package` leaves in broker/target:
-#   mvn -DskipTests package && docker build -t flotilla .
-# The base needs glibc, bash with the usual small tools, and Java 17 or newer, found by JAVA_HOME or on the PATH.
-ARG BASE_IMAGE=eclipse-temurin:17-jre
-FROM ${BASE_IMAGE}
+# `docker build -t flotilla .` works in a source checkout, which Maven builds, and in an unpacked distribution, which needs no Maven.
 
-COPY broker/target/flotilla-*/flotilla-* /opt/flotilla/
-COPY docker /opt/flotilla/docker/
+# For a checkout: Maven 3.8 or newer and a JDK. For a distribution the base image will do.
+ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17
+# glibc, bash with the usual small tools, and Java 17 or newer, found by JAVA_HOME or on the PATH.
+ARG BASE_IMAGE=eclipse-temurin:17-jre
+
+FROM ${BUILD_IMAGE} AS build
+WORKDIR /source
+COPY . .
+RUN if [ -f pom.xml ]; then \
+      mvn -B -ntp -pl sim -am -Dmaven.test.skip=true -Dlint.skip package && cd broker/target/flotilla-*/flotilla-*; \
+    fi \
+    && cp -R . /distribution && chmod -R a+rX /distribution
+
+FROM ${BASE_IMAGE}
+COPY --from=build /distribution /opt/flotilla
+ENV PATH=/opt/flotilla/bin:${PATH}
 # Quicker starts with this image's Java.
-RUN /opt/flotilla/bin/flotilla warm-up
+RUN flotilla warm-up
 
 # Nobody in particular; a volume or directory mounted for the data must let it write.
 ARG USER_ID=10001

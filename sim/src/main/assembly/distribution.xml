@@ -35,6 +35,12 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/docker</directory>
+      <outputDirectory>docker</outputDirectory>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/docs</directory>
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
@@ -46,6 +52,8 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
       <includes>
+        <include>.dockerignore</include>
+        <include>Dockerfile</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
         <include>README.md</include>

@@ -1,9 +1,6 @@
 package io.flotilla.itests.chaos;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.BuildImageResultCallback;
-import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.PortBinding;
@@ -18,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.testcontainers.DockerClientFactory;
@@ -30,7 +26,6 @@ import org.testcontainers.utility.DockerImageName;
 
 /** A cluster of containers of the project's own image, on a network of their own, with clients on this host by way of loopback. */
 final class Containers implements AutoCloseable {
-    private static final String IMAGE = "flotilla:test";
     private static final int PORT = 9092;
 
     private final DockerClient engine = DockerClientFactory.instance().client();
@@ -39,49 +34,21 @@ final class Containers implements AutoCloseable {
     private final List<GenericContainer<?>> brokers = new ArrayList<>();
 
     /** Starts brokers 1 to {@code count}, and waits until Docker calls them healthy. */
-    Containers(int count) {
+    Containers(String image, int count) {
         ports = FreePorts.find(count);
         String voters = IntStream.rangeClosed(1, count)
                 .mapToObj(id -> id + "@" + alias(id) + ":" + PORT)
                 .collect(Collectors.joining(","));
         for (int id = 1; id <= count; id++) {
-            brokers.add(broker(id, voters));
+            brokers.add(broker(image, id, voters));
         }
         Startables.deepStart(brokers).join();
     }
 
-    /** Whether an image is there, or can be pulled. */
-    static boolean isThere(String image) throws InterruptedException {
-        DockerClient engine = DockerClientFactory.instance().client();
-        try {
-            engine.inspectImageCmd(image).exec();
-            return true;
-        } catch (NotFoundException absent) {
-            try {
-                engine.pullImageCmd(image).start().awaitCompletion();
-                return true;
-            } catch (DockerException e) {
-                return false;
-            }
-        }
-    }
-
-    /** Builds the image from the Dockerfile in a directory, on a base. */
-    static void build(Path directory, String base) {
-        DockerClientFactory.instance()
-                .client()
-                .buildImageCmd(directory.toFile())
-                .withBuildArg("BASE_IMAGE", base)
-                .withNetworkMode("none")
-                .withTags(Set.of(IMAGE))
-                .exec(new BuildImageResultCallback())
-                .awaitImageId();
-    }
-
-    private GenericContainer<?> broker(int id, String voters) {
+    private GenericContainer<?> broker(String image, int id, String voters) {
         PortBinding port =
                 new PortBinding(Ports.Binding.bindIpAndPort("127.0.0.1", ports[id - 1]), ExposedPort.tcp(PORT));
-        return new GenericContainer<>(DockerImageName.parse(IMAGE))
+        return new GenericContainer<>(DockerImageName.parse(image))
                 .withImagePullPolicy(name -> false)
                 .withNetwork(network)
                 .withNetworkAliases(alias(id))

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.flotilla.check.Event.Note;
 import io.flotilla.check.History;
 import io.flotilla.check.Violation;
-import io.flotilla.itests.real.Command;
+import io.flotilla.itests.real.DockerImages;
 import io.flotilla.itests.real.TestDirectory;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * Three containers of the project's image, one of which loses its network and gets it back, under clients on the host. Needs a Docker
- * engine, the distribution that {@code mvn package} makes, and the image's base: {@code FLOTILLA_BASE_IMAGE} in the environment names one
- * that is there, for where none can be pulled.
+ * Three containers of the project's image, one of which loses its network and gets it back, under clients on the host. {@link
+ * DockerImages} says what it needs.
  */
 @Tag("full")
 final class ContainersTest {
@@ -27,22 +26,15 @@ final class ContainersTest {
     private static final int CUT_OFF = 2;
     private static final int CUT_OFF_SECONDS = 5;
     private static final int SHOWN = 10;
-    private static final String BASE = System.getenv().getOrDefault("FLOTILLA_BASE_IMAGE", "eclipse-temurin:17-jre");
-    private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
 
     @Test
     void aContainerLosesItsNetworkAndGetsItBack() throws Exception {
         assumeTrue(dockerAnswers(), "no Docker engine answers");
-        assumeTrue(
-                Command.of("bash", "-c", "ls -d ../broker/target/flotilla-*/flotilla-*")
-                        .works(),
-                "there is no distribution in broker/target; `mvn package` makes it");
-        assumeTrue(Containers.isThere(BASE), "there is no image " + BASE + ", and none can be pulled");
+        String image = DockerImages.flotilla();
         Path directory = TestDirectory.empty("containers");
         long begin = System.nanoTime();
         History history = new History(() -> (System.nanoTime() - begin) / 1_000_000);
-        Containers.build(PROJECT, BASE);
-        try (Containers cluster = new Containers(BROKERS);
+        try (Containers cluster = new Containers(image, BROKERS);
                 Workload workload = new Workload(cluster.bootstrap(), PARTITIONS, history)) {
             workload.awaitProgress(Settling.RECOVERY);
             workload.longestGap();

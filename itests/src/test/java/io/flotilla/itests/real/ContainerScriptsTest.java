@@ -62,6 +62,13 @@ class ContainerScriptsTest {
     }
 
     @Test
+    void itWarnsOfATemporaryDirectoryThatCannotHoldNativeCode() throws IOException {
+        assertThat(script("entrypoint").run().orFail().errors()).isEmpty();
+        write("proc/self/mountinfo", "52 42 0:60 / /tmp rw,nosuid,nodev,noexec,relatime - tmpfs tmpfs rw\n");
+        assertThat(script("entrypoint").run().orFail().errors()).contains("--tmpfs /tmp:exec");
+    }
+
+    @Test
     void kafkasHeapAndLogLevelApply() {
         assertThat(started("KAFKA_HEAP_OPTS=-Xms128M -Xmx256M", "KAFKA_LOG4J_ROOT_LOGLEVEL=warn"))
                 .last()
