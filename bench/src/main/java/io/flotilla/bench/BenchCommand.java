@@ -18,11 +18,11 @@ import picocli.CommandLine.Spec;
         name = "bench",
         subcommands = {PairCommand.class, ScaleCommand.class, MicroCommand.class},
         description = {
-            "Compare Flotilla with Apache Kafka on this machine, under Kafka's own perf tools.",
+            "Compare Flotilla with Apache Kafka on this machine.",
             "",
             "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory, one system at a time,"
                     + " in turns A-B-B-A. Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about 23 minutes; with --systems flotilla,kafka,kafka-fsync about 34."
+                    + " takes about 40 minutes on two cores."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -40,9 +40,11 @@ public final class BenchCommand implements ExtraCommand {
             names = "--workloads",
             paramLabel = "LIST",
             description =
-                    "What to measure, with commas between: all, or produce_1k, produce_100b, latency_1k, consume_1k, end_to_end,"
-                            + " spread_300, lagging_readers, transactions_1, transactions_16, share_8, quota, idle_1000, rebalance_200, failover (default: ${DEFAULT-VALUE}).")
-    private String workloads = "all";
+                    "What to measure: standard, all, or with commas between produce_1k, produce_100b, produce_lz4, produce_zstd,"
+                            + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, services_50, lagging_readers,"
+                            + " transactions_1, transactions_16, share_8, quota, event_loops, idle_1000, rebalance_200, failover, tls_1k,"
+                            + " partitions_10k, partitions_50k (default: ${DEFAULT-VALUE}, which runs most of them once and repeats four).")
+    private String workloads = Plan.STANDARD;
 
     @Option(
             names = "--rounds",
@@ -90,7 +92,8 @@ public final class BenchCommand implements ExtraCommand {
             throw common.refuse("--out " + out + ": must be a file that can be written");
         }
         boolean profiling = profile != null;
-        List<Workload> chosen = workloads(profiling ? "--profile" : "--workloads", profiling ? profile : workloads);
+        Plan plan = plan(profiling ? "--profile" : "--workloads", profiling ? profile : workloads);
+        List<Workload> chosen = plan.workloads();
         Profiler.Event event = Profiler.Event.named(profileEvent)
                 .orElseThrow(() -> common.refuse(
                         "--profile-event: there is no '" + profileEvent + "'; there are " + Profiler.Event.names()));
@@ -106,18 +109,21 @@ public final class BenchCommand implements ExtraCommand {
                 new ProfileRun(session, common, event).run(chosen);
                 return 0;
             }
-            ComparisonRun run = new ComparisonRun(session, common, chosen, rounds, part);
+            ComparisonRun run = new ComparisonRun(session, common, plan, rounds, part);
             return run.run(spec.commandLine().getOut(), out) ? 0 : 1;
         });
     }
 
-    private List<Workload> workloads(String option, String names) {
-        if (names.equals("all")) {
-            return List.of(Workload.values());
+    private Plan plan(String option, String names) {
+        if (names.equals(Plan.STANDARD)) {
+            return Plan.standardWith(common.references());
         }
-        List<Workload> chosen = common.list(option, names, Workload::named, "all, " + Workload.names());
-        // In the order in which they can run: the last one leaves a broker dead.
+        if (names.equals("all")) {
+            return Plan.of(List.of(Workload.values()));
+        }
+        List<Workload> chosen = common.list(option, names, Workload::named, "standard, all, " + Workload.names());
+        // In the order in which they can run: failover leaves a broker dead.
         chosen.sort(null);
-        return chosen;
+        return Plan.of(chosen);
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.bench;
 
 import io.flotilla.bench.cluster.Installation;
+import io.flotilla.bench.cluster.Pinning;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ final class CommonOptions {
     private static final double LEAST_SCALE = 0.01;
     private static final double MOST_SCALE = 10;
     private static final int MAX_ACLS = 50_000;
+    private static final String CPU_LIST = "\\d{1,4}(-\\d{1,4})?(,\\d{1,4}(-\\d{1,4})?)*";
     private static final double BYTES_PER_GB = 1e9;
 
     @Spec(Spec.Target.MIXEE)
@@ -33,8 +35,8 @@ final class CommonOptions {
             paramLabel = "LIST",
             description =
                     "Whom to measure, with commas between: flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync,"
-                            + " instant, bare, bare-durable"
-                            + " (default: those to compare are flotilla,kafka, else flotilla alone).")
+                            + " bare-durable"
+                            + " (default: those to compare are flotilla,kafka, with kafka-fsync and bare-durable in the standard plan; else flotilla alone).")
     private String systems;
 
     @Option(
@@ -65,6 +67,15 @@ final class CommonOptions {
 
     @Option(names = "--secure", description = "Use SASL_SSL with PLAIN, also between brokers, and ACLs.")
     private boolean secure;
+
+    @Option(
+            names = "--broker-cpus",
+            paramLabel = "LIST",
+            description = "Pin the brokers to these CPUs, such as 0-5; needs --load-cpus and taskset.")
+    private String brokerCpus = "";
+
+    @Option(names = "--load-cpus", paramLabel = "LIST", description = "Pin the load to these CPUs, such as 6,7.")
+    private String loadCpus = "";
 
     @Option(
             names = "--scale",
@@ -100,11 +111,12 @@ final class CommonOptions {
         heap();
         data();
         other();
+        pinning();
         if (otherAcls < 0 || otherAcls > MAX_ACLS || otherAcls > 0 && !secure) {
             throw refuse("--other-acls " + otherAcls + ": must be 0 to " + MAX_ACLS + ", and needs --secure");
         }
         if (secure && systems(SystemUnderTest.FLOTILLA.option()).stream().anyMatch(SystemUnderTest::isStandIn)) {
-            throw refuse("--secure: the stand-ins speak only plaintext; remove them from --systems");
+            throw refuse("--secure: bare-durable speaks only plaintext; remove it from --systems");
         }
         if (noDocs && docs != null) {
             throw refuse("--docs and --no-docs exclude each other");
@@ -145,6 +157,24 @@ final class CommonOptions {
             throw refuse("--heap " + heap + ": must be a number and m or g, such as 1g");
         }
         return heap;
+    }
+
+    Pinning pinning() {
+        boolean pinned = !brokerCpus.isEmpty() || !loadCpus.isEmpty();
+        if (pinned && !(brokerCpus.matches(CPU_LIST) && loadCpus.matches(CPU_LIST))) {
+            throw refuse("--broker-cpus and --load-cpus go together, and each takes CPU numbers such as 0 or 0-3,6");
+        }
+        return new Pinning(brokerCpus, loadCpus);
+    }
+
+    /** The systems that the standard plan adds, unless the user has named systems. */
+    List<SystemUnderTest> references() {
+        if (systems != null) {
+            return List.of();
+        }
+        return secure
+                ? List.of(SystemUnderTest.KAFKA_FSYNC)
+                : List.of(SystemUnderTest.KAFKA_FSYNC, SystemUnderTest.BARE_DURABLE);
     }
 
     /** The parent of the temporary directory; null for the system's own place. */
@@ -237,6 +267,7 @@ final class CommonOptions {
                 + (otherOptions == null ? "" : "--other-options '" + otherOptions + "' ")
                 + otherSettings("--other-set %s=%s ")
                 + (otherAcls == 0 ? "" : "--other-acls " + otherAcls + " ");
-        return whom + whose + (secure ? "--secure " : "") + "--scale " + scale + " --heap " + heap;
+        String where = brokerCpus.isEmpty() ? "" : "--broker-cpus " + brokerCpus + " --load-cpus " + loadCpus + " ";
+        return whom + whose + where + (secure ? "--secure " : "") + "--scale " + scale + " --heap " + heap;
     }
 }

@@ -7,12 +7,15 @@ import io.flotilla.bench.report.Comparison;
 import io.flotilla.bench.report.Comparison.Run;
 import io.flotilla.bench.report.ComparisonTable;
 import io.flotilla.bench.report.DocPage;
+import io.flotilla.bench.report.LatencyReport;
 import io.flotilla.bench.report.Machine;
 import io.flotilla.bench.report.Rows;
 import io.flotilla.cli.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -26,16 +29,17 @@ final class ComparisonRun {
     private final Session session;
     private final CommonOptions options;
     private final List<SystemUnderTest> systems;
-    private final List<Workload> workloads;
+    private final Plan plan;
     private final int rounds;
     private final String part;
 
     /** @param part of the page that is made anew, or null for the one that the systems suggest */
-    ComparisonRun(Session session, CommonOptions options, List<Workload> workloads, int rounds, String part) {
+    ComparisonRun(Session session, CommonOptions options, Plan plan, int rounds, String part) {
         this.session = session;
         this.options = options;
-        this.systems = options.systems("flotilla,kafka");
-        this.workloads = workloads;
+        this.systems = new ArrayList<>(options.systems("flotilla,kafka"));
+        this.systems.addAll(plan.references());
+        this.plan = plan;
         this.rounds = rounds;
         this.part = part == null ? suggestedPart(systems) : part;
     }
@@ -47,16 +51,26 @@ final class ComparisonRun {
      * @return whether nothing failed
      */
     boolean run(PrintWriter out, Path rawFigures) throws IOException {
+        long startNanos = System.nanoTime();
         List<Run> runs = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             for (SystemUnderTest system : order(systems, round)) {
-                boolean hasStarted = runs.stream().anyMatch(run -> run.system().equals(system.option()));
-                runs.add(measure(round, system, hasStarted));
+                Run run = new Run(round, system.option(), new LinkedHashMap<>(), new LinkedHashMap<>());
+                for (List<Workload> onOneCluster : byCluster(plan.workloads(system, round))) {
+                    measure(
+                            system,
+                            onOneCluster,
+                            run,
+                            runs.isEmpty() && run.figures().isEmpty());
+                }
+                runs.add(run);
             }
         }
-        Comparison comparison = new Comparison(session.machine(), command(), settings(), runs);
-        Rows table = ComparisonTable.of(comparison, systems, workloads);
-        out.println(table.text());
+        long minutes = Duration.ofNanos(System.nanoTime() - startNanos).toMinutes();
+        Comparison comparison = new Comparison(session.machine(), command(), settings(minutes), runs);
+        LatencyReport latency = new LatencyReport(comparison, systems);
+        List<Rows> tables = tables(comparison, latency);
+        tables.forEach(table -> out.println(table.text()));
         comparison.failures().forEach((what, why) -> out.println("FAILED  " + what + ": " + why));
         out.flush();
         Optional<Path> docs = options.docs(session.installation().home());
@@ -66,10 +80,30 @@ final class ComparisonRun {
             session.progress("raw figures are in %s", raw);
         }
         if (docs.isPresent()) {
-            DocPage.put(docs.get(), part, page(comparison, table));
+            if (!latency.isEmpty()) {
+                Path pictures = Files.createDirectories(docs.get().resolveSibling("benchmarks"));
+                Files.writeString(pictures.resolve(part + ".svg"), latency.svg());
+            }
+            DocPage.put(docs.get(), part, page(comparison, tables, !latency.isEmpty()));
             session.progress("the table is in %s", docs.get());
         }
         return comparison.failures().isEmpty();
+    }
+
+    private List<Rows> tables(Comparison comparison, LatencyReport latency) {
+        List<Rows> tables = new ArrayList<>();
+        if (!latency.isEmpty()) {
+            tables.add(latency.table());
+        }
+        List<Workload> others = new ArrayList<>(plan.workloads());
+        others.remove(Workload.LATENCY_CURVE);
+        List<SystemUnderTest> columns = systems.stream()
+                .filter(system -> plan.workloads(system, 1).stream().anyMatch(others::contains))
+                .toList();
+        if (!columns.isEmpty()) {
+            tables.add(ComparisonTable.of(comparison, columns, others));
+        }
+        return tables;
     }
 
     /** What does not sync is told apart from what does. */
@@ -90,40 +124,51 @@ final class ComparisonRun {
         return order;
     }
 
-    /** @param hasStarted in an earlier round: that it does not now must not cost the figures there are */
-    private Run measure(int round, SystemUnderTest system, boolean hasStarted) throws IOException {
-        session.progress("round %d of %d: starting three brokers of %s", round, rounds, system.option());
-        Map<String, Map<String, Double>> figures = new LinkedHashMap<>();
-        Map<String, String> failures = new LinkedHashMap<>();
-        try (BenchCluster cluster = session.start(system)) {
+    /** Groups workloads by the cluster that they run on: first those that share one, then each of the others. */
+    static List<List<Workload>> byCluster(List<Workload> workloads) {
+        Map<Boolean, List<Workload>> byShared = workloads.stream()
+                .collect(Collectors.partitioningBy(workload -> workload.cluster() == Workload.Cluster.SHARED));
+        List<List<Workload>> groups = new ArrayList<>(List.of(byShared.get(true)));
+        byShared.get(false).forEach(workload -> groups.add(List.of(workload)));
+        groups.removeIf(List::isEmpty);
+        return groups;
+    }
+
+    /**
+     * Starts a cluster, and adds the figures and failures of its workloads to {@code run}.
+     *
+     * @param isFirst whether nothing has been measured yet; later, a cluster that does not start must not discard the figures so far
+     */
+    private void measure(SystemUnderTest system, List<Workload> workloads, Run run, boolean isFirst)
+            throws IOException {
+        session.progress("round %d of %d: starting three brokers of %s", run.round(), rounds, system.option());
+        try (BenchCluster cluster = session.start(system, workloads.get(0).cluster())) {
             for (Workload workload : workloads) {
-                if (!workload.isFor(system)) {
-                    continue;
-                }
-                try {
-                    Map<String, Double> measured = workload.measure(session.target(cluster));
-                    figures.put(workload.option(), measured);
-                    session.progress(
-                            "round %d, %s, %s: %s",
-                            round, system.option(), workload.option(), text(workload, measured));
-                } catch (CommandException e) {
-                    if (session.ending()) {
-                        throw e;
-                    }
-                    // One workload that fails must not hide the others.
-                    failures.put(workload.option(), e.getMessage());
-                    session.progress(
-                            "round %d, %s, %s FAILED: %s", round, system.option(), workload.option(), e.getMessage());
-                }
+                measure(cluster, workload, run);
             }
         } catch (CommandException e) {
-            if (session.ending() || !hasStarted) {
+            if (session.ending() || isFirst) {
                 throw e;
             }
-            failures.put("cluster", e.getMessage());
-            session.progress("round %d, %s FAILED: %s", round, system.option(), e.getMessage());
+            run.failures().put("cluster", e.getMessage());
+            session.progress("round %d, %s FAILED: %s", run.round(), system.option(), e.getMessage());
         }
-        return new Run(round, system.option(), figures, failures);
+    }
+
+    private void measure(BenchCluster cluster, Workload workload, Run run) throws IOException {
+        String what = "round %d, %s, %s".formatted(run.round(), run.system(), workload.option());
+        try {
+            Map<String, Double> measured = workload.measure(session.target(cluster));
+            run.figures().put(workload.option(), measured);
+            session.progress("%s: %s", what, text(workload, measured));
+        } catch (CommandException e) {
+            if (session.ending()) {
+                throw e;
+            }
+            // One workload that fails must not hide the others.
+            run.failures().put(workload.option(), e.getMessage());
+            session.progress("%s FAILED: %s", what, e.getMessage());
+        }
     }
 
     /** A workload that is too short for a figure leaves it out. */
@@ -135,22 +180,24 @@ final class ComparisonRun {
     }
 
     private String command() {
-        String names = workloads.size() == Workload.values().length
+        String names = plan.standard()
                 ? ""
-                : " --workloads " + workloads.stream().map(Workload::option).collect(Collectors.joining(","));
+                : " --workloads "
+                        + plan.workloads().stream().map(Workload::option).collect(Collectors.joining(","));
         String place = part.equals(suggestedPart(systems)) ? "" : " --part " + part;
         return "bin/flotilla bench " + options.text() + " --rounds " + rounds + names + place;
     }
 
-    private Map<String, String> settings() {
+    private Map<String, String> settings(long minutes) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("heap", options.heap());
         settings.put("scale", Double.toString(options.scale()));
         settings.put("rounds", Integer.toString(rounds));
+        settings.put("minutes", Long.toString(minutes));
         return settings;
     }
 
-    private String page(Comparison comparison, Rows table) throws IOException {
+    private String page(Comparison comparison, List<Rows> tables, boolean withCurves) throws IOException {
         StringBuilder page = new StringBuilder();
         page.append("Measured on ").append(comparison.machine().text()).append(".\n\n");
         page.append("```\n").append(comparison.command()).append("\n```\n\n");
@@ -158,14 +205,17 @@ final class ComparisonRun {
                 .append(options.heap())
                 .append(" heap each, replication factor 3, acks=all, scale ")
                 .append(options.scale())
-                .append(". Figures are medians (and ranges) of ")
-                .append(rounds)
-                .append(rounds == 1 ? " round" : " rounds")
-                .append("; ratios are of medians.\n\n");
+                .append("; the run took ")
+                .append(comparison.settings().get("minutes"))
+                .append(" minutes. A figure with a range is the median of several rounds; ratios are of medians.\n\n");
         for (SystemUnderTest system : systems) {
             page.append(described(system));
         }
-        page.append('\n').append(table.markdown()).append(DocPage.failures(comparison.failures()));
+        if (withCurves) {
+            page.append("\n![Latency against offered load](benchmarks/%s.svg)\n".formatted(part));
+        }
+        tables.forEach(table -> page.append('\n').append(table.markdown()));
+        page.append(DocPage.failures(comparison.failures()));
         page.append("\nThe raw figures are in [%1$s.json](benchmarks/%1$s.json).\n".formatted(part));
         return page.toString();
     }

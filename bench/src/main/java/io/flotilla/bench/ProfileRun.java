@@ -5,8 +5,8 @@ import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.profile.Collapsed;
+import io.flotilla.bench.profile.FlameGraphs;
 import io.flotilla.bench.profile.Profiler;
-import io.flotilla.bench.report.FlameGraph;
 import io.flotilla.bench.report.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,9 +41,9 @@ final class ProfileRun {
 
     private void take(Profiler profiler, SystemUnderTest system, Workload workload, Path directory) throws IOException {
         session.progress("starting three brokers of %s", system.option());
-        try (BenchCluster cluster = session.start(system)) {
+        try (BenchCluster cluster = session.start(system, workload.cluster())) {
             // A broker that failover kills can tell nothing any more.
-            List<Long> pids = workload == Workload.FAILOVER
+            List<Long> pids = workload == Workload.FAILOVER || workload == Workload.PARTITIONS_50K
                     ? cluster.pids().subList(0, cluster.pids().size() - 1)
                     : cluster.pids();
             Target.Begin begin = () -> {
@@ -58,8 +58,8 @@ final class ProfileRun {
                     + options.scale() + ", " + cluster.size() + " brokers)";
             String name = system.option() + "-" + workload.option() + "-" + event.option();
             Files.writeString(directory.resolve(name + ".txt"), Collapsed.text(title, stacks));
-            Files.writeString(directory.resolve(name + ".svg"), FlameGraph.svg(title, stacks));
-            session.progress("%s: %s", directory.resolve(name + ".svg"), figures);
+            FlameGraphs.write(directory.resolve(name + ".html"), title, stacks);
+            session.progress("%s: %s", directory.resolve(name + ".html"), figures);
         }
     }
 }

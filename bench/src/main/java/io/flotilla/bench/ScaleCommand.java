@@ -51,8 +51,7 @@ public final class ScaleCommand implements Callable<Integer> {
             throw common.refuse("--secure: the load of --axis connections speaks only plaintext");
         }
         if (common.systems(SystemUnderTest.FLOTILLA.option()).stream().anyMatch(SystemUnderTest::isStandIn)) {
-            throw common.refuse(
-                    "--systems: instant, bare and bare-durable keep nothing that could be restarted, and have no curves");
+            throw common.refuse("--systems: bare-durable keeps nothing that could be restarted, and has no curves");
         }
         return Session.run(common, spec.commandLine().getErr(), session -> {
             ScaleRun run = new ScaleRun(session, common, chosen, at);

@@ -9,6 +9,7 @@ import io.flotilla.bench.cluster.Programs;
 import io.flotilla.bench.cluster.Security;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Target;
+import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.report.Machine;
 import io.flotilla.cli.CommandException;
 import java.io.IOException;
@@ -48,7 +49,8 @@ final class Session implements AutoCloseable {
         this.otherAcls = options.otherAcls();
         this.progress = progress;
         this.processes = OwnProcesses.in(options.data());
-        this.programs = new Programs(installation, processes, Security.create(processes.directory(), options.secure()));
+        this.programs = new Programs(
+                installation, processes, Security.create(processes.directory(), options.secure()), options.pinning());
         this.machine = Machine.here(processes.directory(), installation.home());
     }
 
@@ -95,6 +97,18 @@ final class Session implements AutoCloseable {
     /** @param moreProperties as {@link BenchCluster#start} takes them */
     BenchCluster start(SystemUnderTest system, String moreProperties) throws IOException {
         programs.fillMemory();
+        return start(system, programs, moreProperties);
+    }
+
+    /** Starts the kind of cluster that a workload needs. */
+    BenchCluster start(SystemUnderTest system, Workload.Cluster kind) throws IOException {
+        if (kind != Workload.Cluster.EMPTY) {
+            programs.fillMemory();
+        }
+        return start(system, kind == Workload.Cluster.SECURED ? programs.secured() : programs, "");
+    }
+
+    private BenchCluster start(SystemUnderTest system, Programs programs, String moreProperties) throws IOException {
         boolean isOther = system == SystemUnderTest.FLOTILLA_OTHER;
         String properties = moreProperties + (isOther ? otherProperties : "");
         BenchCluster cluster = BenchCluster.start(system, installation, processes, programs, heap, properties);
@@ -107,7 +121,7 @@ final class Session implements AutoCloseable {
     }
 
     Target target(BenchCluster cluster, Target.Begin onMeasured) {
-        return new Target(cluster, programs, scale, onMeasured);
+        return new Target(cluster, cluster.programs(), scale, onMeasured);
     }
 
     /** Tells the user how far it is. */

@@ -24,15 +24,17 @@ class BenchCommandTest {
                 "--scale 0 | --scale 0.0: must be 0.01 to 10",
                 "--scale NaN | --scale NaN: must be 0.01 to 10",
                 "--heap 1x | --heap 1x: must be a number and m or g, such as 1g",
-                "--systems redpanda | --systems: there is no 'redpanda'; there are flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync, instant, bare, bare-durable",
-                "--workloads produce_1k,sleep | --workloads: there is no 'sleep'; there are all, produce_1k, produce_100b",
+                "--systems redpanda | --systems: there is no 'redpanda'; there are flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync, bare-durable",
+                "--workloads produce_1k,sleep | --workloads: there is no 'sleep'; there are standard, all, produce_1k, produce_100b",
                 "--profile sleep | --profile: there is no 'sleep'",
                 "--profile-event mutex | --profile-event: there is no 'mutex'; there are cpu, alloc, wall",
                 "--data /does/not/exist | --data /does/not/exist: must be a directory that exists",
-                "--data /proc | 0 GB are free in /proc, and brokers may need 46; choose another --data",
+                "--data /proc | 0 GB are free in /proc, and brokers may need 29; choose another --data",
                 "--systems flotilla-other | --systems flotilla-other goes together with --other or --other-options",
                 "--other . | --systems flotilla-other goes together with --other or --other-options",
                 "--systems flotilla-other --other src | --other src: must be a directory with a bin/flotilla",
+                "--broker-cpus 0 | --broker-cpus and --load-cpus go together",
+                "--broker-cpus 0 --load-cpus one | each takes CPU numbers such as 0 or 0-3,6",
                 "--part A/b | --part 'A/b': must be lower-case letters, digits and hyphens",
                 "--no-docs --docs x.md | --docs and --no-docs exclude each other",
                 "--out src | --out src: must be a file that can be written",
@@ -42,7 +44,7 @@ class BenchCommandTest {
                 "scale | --axis",
                 "scale --axis depth | --axis: there is no 'depth'; there are partitions, connections, record-size",
                 "scale --axis partitions --points 1,0 | --points: there is no '0'; there are whole numbers from 1 to 1000000",
-                "scale --axis partitions --systems instant | --systems: instant, bare and bare-durable keep nothing",
+                "scale --axis partitions --systems instant | --systems: bare-durable keeps nothing",
                 "pair --rate -1 | --rate -1: must be 0 to 1000000",
                 "pair --record-size 2000000 | --record-size 2000000: must be 1 to 1000000",
                 "pair --linger -1 | --linger -1: must be 0 to 1000",
@@ -71,6 +73,36 @@ class BenchCommandTest {
     void aFigureThatAShortRunDoesNotHaveIsNotTold() {
         assertThat(ComparisonRun.text(Workload.LATENCY_1K, Map.of("p50_ms", 1.0, "p99_ms", 2.5)))
                 .isEqualTo("p50_ms 1.00, p99_ms 2.50");
+    }
+
+    @Test
+    void theNamesOfFormerStandInsAreAliases() {
+        assertThat(SystemUnderTest.named("instant")).contains(SystemUnderTest.BARE_DURABLE);
+        assertThat(SystemUnderTest.named("bare")).contains(SystemUnderTest.BARE_DURABLE);
+    }
+
+    @Test
+    void theStandardPlanRunsReferencesOnlyWhereTheReportNeedsThem() {
+        Plan plan = Plan.standardWith(List.of(SystemUnderTest.KAFKA_FSYNC, SystemUnderTest.BARE_DURABLE));
+
+        assertThat(plan.workloads(SystemUnderTest.KAFKA_FSYNC, 1)).containsExactly(Workload.LATENCY_CURVE);
+        assertThat(plan.workloads(SystemUnderTest.KAFKA_FSYNC, 2)).isEmpty();
+        assertThat(plan.workloads(SystemUnderTest.BARE_DURABLE, 2))
+                .containsExactly(Workload.PRODUCE_1K, Workload.SPREAD_300);
+        assertThat(plan.workloads(SystemUnderTest.KAFKA, 1))
+                .contains(Workload.TLS_1K)
+                .doesNotContain(Workload.PARTITIONS_50K);
+    }
+
+    @Test
+    void namedWorkloadsRunInEveryRoundOnTheClustersTheyNeed() {
+        Plan plan = Plan.of(List.of(Workload.QUOTA, Workload.FAILOVER, Workload.TLS_1K, Workload.PARTITIONS_10K));
+
+        assertThat(ComparisonRun.byCluster(plan.workloads(SystemUnderTest.KAFKA, 2)))
+                .containsExactly(
+                        List.of(Workload.QUOTA, Workload.FAILOVER),
+                        List.of(Workload.TLS_1K),
+                        List.of(Workload.PARTITIONS_10K));
     }
 
     @Test

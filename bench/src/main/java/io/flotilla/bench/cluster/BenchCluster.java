@@ -18,7 +18,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
@@ -36,6 +35,16 @@ public final class BenchCluster implements AutoCloseable {
     private static final int POLL_MS = 100;
     private static final int ACLS_PER_REQUEST = 1_000;
     private static final int LOG_LINES = 5;
+
+    /** The default of {@code KAFKA_JVM_PERFORMANCE_OPTS} in Kafka's start script. */
+    private static final List<String> KAFKA_JVM_OPTIONS = List.of(
+            "-server",
+            "-XX:+UseG1GC",
+            "-XX:MaxGCPauseMillis=20",
+            "-XX:InitiatingHeapOccupancyPercent=35",
+            "-XX:+ExplicitGCInvokesConcurrent",
+            "-XX:MaxInlineLevel=15",
+            "-Djava.awt.headless=true");
 
     private final SystemUnderTest system;
     private final Installation installation;
@@ -142,7 +151,7 @@ public final class BenchCluster implements AutoCloseable {
         int programsNeeded = system.isStandIn() ? 1 : BROKERS;
         for (int id = 1; id <= programsNeeded; id++) {
             List<String> command = new ArrayList<>(List.of(OwnSession.program()));
-            command.addAll(command(id));
+            command.addAll(programs.pinning().broker(command(id)));
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().put("FLOTILLA_HEAP", heap);
             builder.environment().put("FLOTILLA_NO_BUILD", "1");
@@ -155,10 +164,15 @@ public final class BenchCluster implements AutoCloseable {
         }
         Properties settings = ClientSettings.read(programs.security().adminFile());
         settings.putAll(Map.of(
-                "bootstrap.servers", bootstrap(),
+                "bootstrap.servers",
+                bootstrap(),
                 // Who waits for brokers to start is to notice soon.
-                "reconnect.backoff.max.ms", "100",
-                "default.api.timeout.ms", Integer.toString(CALL_SECONDS * 1_000)));
+                "reconnect.backoff.max.ms",
+                "100",
+                "retry.backoff.max.ms",
+                "100",
+                "default.api.timeout.ms",
+                Integer.toString(CALL_SECONDS * 1_000)));
         admin = Admin.create(settings);
         awaitServing();
     }
@@ -167,8 +181,7 @@ public final class BenchCluster implements AutoCloseable {
         return switch (system) {
             case FLOTILLA, FLOTILLA_WRITE_CACHING, FLOTILLA_OTHER -> flotilla(id);
             case KAFKA, KAFKA_FSYNC -> kafka(id);
-            case INSTANT, BARE, BARE_DURABLE ->
-                programs.ownCommand(InstantBrokers.class, system.option(), portList(), directory);
+            case BARE_DURABLE -> programs.ownCommand(InstantBrokers.class, portList(), directory);
         };
     }
 
@@ -184,7 +197,8 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     private List<String> kafka(int id) throws IOException {
-        List<String> options = List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+UseG1GC");
+        List<String> options = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap));
+        options.addAll(KAFKA_JVM_OPTIONS);
         List<String> command = programs.kafkaCommand(options, "kafka.Kafka");
         command.add(properties(id).toString());
         return command;
@@ -240,7 +254,7 @@ public final class BenchCluster implements AutoCloseable {
     /** Makes a topic with three replicas of each partition; returns once every partition has a leader. */
     public void createTopic(String name, int partitions) {
         requestTopic(name, partitions);
-        awaitLeaders(name);
+        leaders().await(name);
     }
 
     /** Makes a topic with three replicas of each partition; returns once the cluster says that it is made. */
@@ -249,32 +263,13 @@ public final class BenchCluster implements AutoCloseable {
         result("creating topic " + name, admin.createTopics(List.of(topic)).all());
     }
 
-    /** Waits until every partition of a topic is led. */
-    public void awaitLeaders(String topic) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
-        while (!allLed(topic)) {
-            if (System.nanoTime() > deadline) {
-                throw new CommandException("not every partition of " + topic + " has a leader after " + READY_SECONDS
-                        + " s on " + system.option());
-            }
-            pause();
-        }
+    public Leaders leaders() {
+        return new Leaders(admin);
     }
 
-    private boolean allLed(String topic) {
-        try {
-            TopicDescription description = admin.describeTopics(List.of(topic))
-                    .allTopicNames()
-                    .get(CALL_SECONDS, TimeUnit.SECONDS)
-                    .get(topic);
-            return description.partitions().stream()
-                    .allMatch(partition ->
-                            partition.leader() != null && !partition.leader().isEmpty());
-        } catch (ExecutionException | TimeoutException e) {
-            return false;
-        } catch (InterruptedException e) {
-            throw interrupted();
-        }
+    /** Runs programs with this cluster's credentials. */
+    public Programs programs() {
+        return programs;
     }
 
     /** Creates the ACLs that loads need and {@code unrelated} more, if the benchmark is secured. */
@@ -321,6 +316,12 @@ public final class BenchCluster implements AutoCloseable {
     public void restart() throws IOException {
         stopBrokers();
         startBrokers();
+    }
+
+    /** Kills the last broker with SIGKILL and returns its id. */
+    public int killLastBroker() {
+        brokers.get(BROKERS - 1).destroyForcibly();
+        return BROKERS;
     }
 
     private void stopBrokers() {

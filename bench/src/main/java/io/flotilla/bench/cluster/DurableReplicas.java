@@ -12,11 +12,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 
 /**
- * Like {@link BareReplicas}, but with Flotilla's promise: a request is answered when as many bytes are durable at the leader and at one
- * follower. Requests that come meanwhile share the next sync, and the other follower is sent whole pieces only. It has no partitions, no
- * consensus and no checks, so it tells what the promise itself costs.
+ * What Flotilla's promise costs the operating system: a request is answered when as many bytes are synced at the leader and at one
+ * follower behind a socket. Requests that arrive meanwhile share the next sync, and the other follower gets whole pieces only. It has no
+ * partitions, no consensus and no checks. Thread-safe.
  */
-final class DurableReplicas implements StandInReplicas {
+final class DurableReplicas {
     private record Request(int bytes, Runnable answer) {}
 
     private final BareLog log;
@@ -43,8 +43,8 @@ final class DurableReplicas implements StandInReplicas {
         return replicas;
     }
 
-    @Override
-    public void take(int bytes, Runnable answer) {
+    /** Takes a request with so many bytes to store. Answers run in the order of their requests, on another thread. */
+    void take(int bytes, Runnable answer) {
         requests.add(new Request(bytes, answer));
         queued.release();
     }

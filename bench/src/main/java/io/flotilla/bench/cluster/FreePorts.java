@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Random;
 
 /** Ports of 127.0.0.1 that nobody listens on, below those that systems give to outgoing connections. */
-final class FreePorts {
+public final class FreePorts {
     private static final int FIRST = 20_000;
     private static final int LAST = 31_999;
 
     private FreePorts() {}
 
-    static List<Integer> find(int count) {
+    public static List<Integer> find(int count) {
         int span = LAST - FIRST + 1;
         int start = new Random().nextInt(span);
         List<Integer> found = new ArrayList<>();

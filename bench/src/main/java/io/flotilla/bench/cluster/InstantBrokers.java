@@ -33,9 +33,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * A program: brokers that acknowledge every record at once, and keep and copy none. What Kafka's tools reach with them is what
- * they reach at most on a machine, whatever the broker; a target beyond it cannot be met there. One process stands for all brokers, with
- * a thread for each connection. With other {@link StandInReplicas} they tell the same of brokers that keep three replicas.
+ * A program that stands in for brokers: it answers a Produce request as soon as its {@link DurableReplicas} have synced as many bytes.
+ * Its cost is the floor for any broker that syncs on a majority. One process stands for all brokers, with a thread for each connection.
  */
 final class InstantBrokers {
     /** Produce requests name topics up to version 12, later ones have their ids. */
@@ -60,23 +59,23 @@ final class InstantBrokers {
                 .toList();
     }
 
-    /** Arguments: the name of a stand-in; the ports of the brokers, with commas between; a directory. Runs until it is killed. */
+    /** Arguments: the ports of the brokers, with commas between; a directory. Runs until it is killed. */
     public static void main(String[] arguments) throws Exception {
         List<Integer> ports =
-                Arrays.stream(arguments[1].split(",")).map(Integer::valueOf).toList();
-        start(SystemUnderTest.named(arguments[0]).orElseThrow(), ports, Path.of(arguments[2]));
+                Arrays.stream(arguments[0].split(",")).map(Integer::valueOf).toList();
+        start(ports, Path.of(arguments[1]));
         Thread.currentThread().join();
     }
 
     /**
      * Serves on 127.0.0.1 from when it returns until this program ends.
      *
-     * @param data where the brokers have the files of their {@link StandInReplicas}, if any
+     * @param data where the brokers have the files of their {@link DurableReplicas}
      */
-    static void start(SystemUnderTest standIn, List<Integer> ports, Path data) throws IOException {
+    static void start(List<Integer> ports, Path data) throws IOException {
         InstantBrokers brokers = new InstantBrokers(ports);
         for (int port : ports) {
-            StandInReplicas replicas = StandInReplicas.start(standIn, data.resolve("broker-" + port));
+            DurableReplicas replicas = DurableReplicas.start(data.resolve("broker-" + port));
             ServerSocketChannel server = ServerSocketChannel.open();
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             Blocking.inBackground(() -> brokers.accept(server, replicas));
@@ -87,7 +86,7 @@ final class InstantBrokers {
         return new ApiVersion(api.number(), api.lowestAdvertisedVersion(), highest);
     }
 
-    private void accept(ServerSocketChannel server, StandInReplicas replicas) throws IOException {
+    private void accept(ServerSocketChannel server, DurableReplicas replicas) throws IOException {
         while (true) {
             // As real brokers do: else an answer waits until the one before it is acknowledged.
             SocketChannel client = server.accept().setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -95,7 +94,7 @@ final class InstantBrokers {
         }
     }
 
-    private void converse(SocketChannel client, StandInReplicas replicas) {
+    private void converse(SocketChannel client, DurableReplicas replicas) {
         try (client) {
             ByteBuffer length = ByteBuffer.allocateDirect(Frames.LENGTH_BYTES);
             ByteBuffer frame = ByteBuffer.allocateDirect(1 << 20);
@@ -112,7 +111,7 @@ final class InstantBrokers {
         }
     }
 
-    private void take(SocketChannel client, ByteBuf frame, StandInReplicas replicas) {
+    private void take(SocketChannel client, ByteBuf frame, DurableReplicas replicas) {
         int size = frame.readableBytes();
         RequestHeader header = Frames.readRequestHeader(frame);
         ApiKey api = ApiKey.of(header.requestApiKey()).orElseThrow();

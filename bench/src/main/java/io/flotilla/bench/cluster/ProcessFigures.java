@@ -70,6 +70,25 @@ public final class ProcessFigures {
         }
     }
 
+    /** CPU seconds that the JIT compiler threads of a JVM have taken; threads that have ended do not count. */
+    public static double compilerSeconds(long pid) {
+        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+            return threads.map(thread -> read(thread.resolve("stat")))
+                    .filter(stat -> stat.contains(" CompilerThre"))
+                    .mapToDouble(ProcessFigures::cpuSecondsOf)
+                    .sum();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** Its open file descriptors, sockets included. */
+    public static long openFiles(long pid) throws IOException {
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc", Long.toString(pid), "fd"))) {
+            return descriptors.count();
+        }
+    }
+
     /** Memory of the machine, in MiB. */
     public static long memoryMb() {
         return number(read(Path.of("/proc/meminfo")), "MemTotal:") / 1024;

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs programs to their end: Kafka's tools, loads of ours, tools of the JDK. */
 public final class Programs {
@@ -25,9 +24,10 @@ public final class Programs {
     private final Installation installation;
     private final OwnProcesses processes;
     private final Security security;
-    private final AtomicInteger runs = new AtomicInteger();
+    private final Pinning pinning;
 
-    public Programs(Installation installation, OwnProcesses processes, Security security) {
+    public Programs(Installation installation, OwnProcesses processes, Security security, Pinning pinning) {
+        this.pinning = pinning;
         this.security = security;
         this.installation = installation;
         this.processes = processes;
@@ -35,6 +35,21 @@ public final class Programs {
 
     Security security() {
         return security;
+    }
+
+    Pinning pinning() {
+        return pinning;
+    }
+
+    /** Returns programs like these for a cluster with TLS, passwords and ACLs. */
+    public Programs secured() throws IOException {
+        Path directory = Files.createTempDirectory(processes.directory(), "security-");
+        return new Programs(installation, processes, Security.create(directory, true), pinning);
+    }
+
+    /** A directory for inputs of programs; it is deleted at the end. */
+    public Path directory() {
+        return processes.directory();
     }
 
     /** The file of client properties that Kafka's tools take as {@code --command-config}. */
@@ -93,11 +108,16 @@ public final class Programs {
     /** Sends a running JVM a command of {@code jcmd} and returns the answer. */
     public String jcmd(long pid, Object... command) throws IOException {
         if (!Files.isExecutable(installation.jcmd())) {
-            throw new CommandException(
-                    "profiles need a JDK, but " + installation.jcmd() + " is not there; set JAVA_HOME");
+            throw new CommandException("this needs a JDK, but " + installation.jcmd() + " is not there; set JAVA_HOME");
         }
         List<String> words = new ArrayList<>(List.of(installation.jcmd().toString(), Long.toString(pid)));
         return run("jcmd", words, 60, command);
+    }
+
+    /** Returns the bytes that a JVM's heap holds after a full collection. */
+    public long liveHeapBytes(long pid) throws IOException {
+        String histogram = jcmd(pid, "GC.class_histogram").strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
 
     List<String> kafkaCommand(List<String> options, String type) throws IOException {
@@ -132,11 +152,11 @@ public final class Programs {
         for (Object argument : arguments) {
             command.add(argument.toString());
         }
-        int run = runs.incrementAndGet();
-        Path out = processes.directory().resolve("program-" + run + ".out");
-        Path err = processes.directory().resolve("program-" + run + ".err");
-        Process process = processes.start(
-                new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile()));
+        Path out = Files.createTempFile(processes.directory(), "program-", ".out");
+        Path err = Files.createTempFile(processes.directory(), "program-", ".err");
+        Process process = processes.start(new ProcessBuilder(pinning.load(command))
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile()));
         try {
             process.getOutputStream().close();
             if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {

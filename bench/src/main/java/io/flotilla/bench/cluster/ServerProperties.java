@@ -20,7 +20,7 @@ final class ServerProperties {
         String own = system.isFlotilla() ? flotilla(id, ports, otherPorts) : kafka(id, ports, otherPorts);
         String variant =
                 switch (system) {
-                    case FLOTILLA, FLOTILLA_OTHER, KAFKA, INSTANT, BARE, BARE_DURABLE -> "";
+                    case FLOTILLA, FLOTILLA_OTHER, KAFKA, BARE_DURABLE -> "";
                     case FLOTILLA_WRITE_CACHING -> "write.caching=true\n";
                     case KAFKA_FSYNC -> "log.flush.interval.messages=1\n";
                 };

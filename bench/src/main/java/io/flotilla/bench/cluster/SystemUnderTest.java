@@ -17,18 +17,9 @@ public enum SystemUnderTest {
             "kafka-fsync",
             "Kafka, log.flush.interval.messages=1",
             "acknowledges what its in-sync replicas have synced"),
-    INSTANT(
-            "instant",
-            "No broker",
-            "acknowledges everything at once and keeps nothing: what Kafka's tools reach here at most, whatever the broker"),
-    BARE(
-            "bare",
-            "Sockets and files alone",
-            "acknowledges everything at once, and sends, writes and syncs as many bytes as three replicas take, a megabyte at a time:"
-                    + " what the tools reach where the system does its part and the broker costs nothing"),
     BARE_DURABLE(
             "bare-durable",
-            "Sockets and files alone, waited for",
+            "Sockets and files alone",
             "acknowledges when as many bytes are synced in two files, one of them behind a socket, and writes a third later:"
                     + " what the tools reach where Flotilla's promise is kept and the broker costs nothing");
 
@@ -67,15 +58,19 @@ public enum SystemUnderTest {
 
     /** Whether it only stands in for brokers: one process that takes records, and cannot give them back. */
     public boolean isStandIn() {
-        return this == INSTANT || this == BARE || this == BARE_DURABLE;
+        return this == BARE_DURABLE;
     }
 
     /** Whether this is what others are compared with. */
     public boolean isRival() {
-        return isKafka() || this == FLOTILLA_OTHER;
+        return isKafka() || isStandIn() || this == FLOTILLA_OTHER;
     }
 
+    /** Finds a system by its name; {@code instant} and {@code bare} are aliases of {@code bare-durable}. */
     public static Optional<SystemUnderTest> named(String option) {
+        if (option.equals("instant") || option.equals("bare")) {
+            return Optional.of(BARE_DURABLE);
+        }
         return Arrays.stream(values())
                 .filter(system -> system.option.equals(option))
                 .findFirst();

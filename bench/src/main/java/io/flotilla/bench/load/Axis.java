@@ -33,7 +33,7 @@ public enum Axis {
             double residentMb = target.cluster().residentMbPerBroker();
             begin = System.nanoTime();
             target.cluster().restart();
-            target.cluster().awaitLeaders(TOPIC);
+            target.cluster().leaders().await(TOPIC);
             return Map.of(
                     "mb_s", mbPerSecond,
                     "p99_ms", (double) steady.produced().p99Ms(),

@@ -2,11 +2,6 @@ package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.ClientSettings;
-import io.flotilla.wire.frame.FrameEncoder;
-import io.flotilla.wire.message.ProduceRequest;
-import io.flotilla.wire.record.RecordBatchBuilder;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,22 +25,17 @@ import org.apache.kafka.common.TopicPartitionInfo;
  * acknowledged. Prints one line of JSON: requests per second, and the quantiles of the time from a request to its answer.
  */
 public final class ConnectionLoad {
-    private static final short PRODUCE_VERSION = 9;
-    private static final short ALL = -1;
-    private static final int RECORD_BYTES = 1024;
     private static final int TIMEOUT_MS = 30_000;
     private static final int LENGTH_BYTES = 4;
     /** Of a Produce response to one partition; longer ones carry an error message. */
     private static final int RESPONSE_BYTES = 4096;
-    /** Of the error code behind length, correlation id, tags, topic count, topic name's length and partition count and index. */
-    private static final int BYTES_AROUND_NAME = LENGTH_BYTES + 4 + 1 + 1 + 1 + 1 + 4;
 
-    private final String topic;
+    private final RawProduce produce;
     private final List<Client> clients = new ArrayList<>();
     private final List<Long> latencies = new ArrayList<>();
 
     private ConnectionLoad(String topic) {
-        this.topic = topic;
+        this.produce = new RawProduce(topic);
     }
 
     /** Arguments: bootstrap servers, topic, connections, seconds. */
@@ -83,32 +73,9 @@ public final class ConnectionLoad {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             channel.configureBlocking(false);
             SelectionKey key = channel.register(selector, SelectionKey.OP_READ);
-            Client client = new Client(channel, request(partition));
+            Client client = new Client(channel, produce.request(partition, 1));
             key.attach(client);
             clients.add(client);
-        }
-    }
-
-    private ByteBuffer request(int partition) {
-        try (RecordBatchBuilder batch = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
-            batch.append(System.currentTimeMillis(), null, new byte[RECORD_BYTES]);
-            ProduceRequest request = ProduceRequest.builder()
-                    .acks(ALL)
-                    .timeoutMs(TIMEOUT_MS)
-                    .topicData(List.of(ProduceRequest.Topic.builder()
-                            .name(topic)
-                            .partitionData(List.of(ProduceRequest.Partition.builder()
-                                    .index(partition)
-                                    .records(batch.build())
-                                    .build()))
-                            .build()))
-                    .build();
-            ByteBuf frame =
-                    FrameEncoder.request(UnpooledByteBufAllocator.DEFAULT, request, PRODUCE_VERSION, 1, "bench");
-            ByteBuffer bytes = ByteBuffer.allocateDirect(LENGTH_BYTES + frame.readableBytes());
-            bytes.putInt(frame.readableBytes()).put(frame.nioBuffer()).flip();
-            frame.release();
-            return bytes;
         }
     }
 
@@ -170,7 +137,7 @@ public final class ConnectionLoad {
             if (response.position() < LENGTH_BYTES || response.position() < LENGTH_BYTES + response.getInt(0)) {
                 return false;
             }
-            short error = response.getShort(BYTES_AROUND_NAME + topic.length());
+            short error = response.getShort(LENGTH_BYTES + produce.errorPosition());
             if (error != 0) {
                 throw new IOException("a broker answered with error " + error);
             }

@@ -17,8 +17,10 @@ final class Idle {
         long begin = System.nanoTime();
         target.cluster().requestTopic(TOPIC, PARTITIONS);
         double created = (System.nanoTime() - begin) / 1e9;
-        target.cluster().awaitLeaders(TOPIC);
+        target.cluster().leaders().await(TOPIC);
         double led = (System.nanoTime() - begin) / 1e9;
+        target.cluster().leaders().awaitServing(TOPIC, PARTITIONS);
+        double serving = (System.nanoTime() - begin) / 1e9;
         int seconds = target.seconds(SECONDS, 4);
         sleep(seconds);
         target.onMeasured().begin();
@@ -27,6 +29,8 @@ final class Idle {
                 created,
                 "led_s",
                 led,
+                "serving_s",
+                serving,
                 "cpu_pct_per_broker",
                 cpuPercentPerBroker(target, seconds),
                 "rss_mb_per_broker",
@@ -45,7 +49,7 @@ final class Idle {
                 / target.cluster().size();
     }
 
-    private static void sleep(int seconds) {
+    static void sleep(int seconds) {
         try {
             TimeUnit.SECONDS.sleep(seconds);
         } catch (InterruptedException e) {

@@ -4,14 +4,14 @@ import io.flotilla.bench.load.PerfTools.EndToEnd;
 import io.flotilla.bench.load.PerfTools.Produced;
 import io.flotilla.bench.load.PerfTools.Sending;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** How long things take under a load that leaves room. */
 final class Latency {
     private static final int RECORDS_PER_SECOND = 4_000;
     private static final int RECORD_BYTES = 1024;
-    private static final int BATCH_BYTES = 16_384;
+    private static final int TIMEOUT_SECONDS = 900;
+    private static final int MAX_WARM_UP_SECONDS = 30;
     private static final int WARM_UP_SECONDS = 10;
     private static final int SECONDS = 30;
     private static final long END_TO_END_RECORDS = 10_000;
@@ -20,32 +20,43 @@ final class Latency {
     private Latency() {}
 
     static Map<String, Double> produce(Target target) throws IOException {
-        Produced produced = steady(target, "bench-latency", 6, 0).produced();
-        Map<String, Double> figures = new LinkedHashMap<>();
-        figures.put("p50_ms", (double) produced.p50Ms());
-        figures.put("p99_ms", (double) produced.p99Ms());
-        figures.put("p99.9_ms", (double) produced.p999Ms());
-        if (!Double.isNaN(produced.settledMaxMs())) {
-            figures.put("settled_max_ms", produced.settledMaxMs());
-        }
-        return figures;
+        return warm(target, "bench-latency", 6, 0);
     }
 
     static Map<String, Double> spread(Target target) throws IOException {
-        Steady steady = steady(target, "bench-spread", 300, 5);
-        return Map.of(
-                "p50_ms", (double) steady.produced().p50Ms(),
-                "p99_ms", (double) steady.produced().p99Ms(),
-                "cpu_s_per_gb", steady.cpuSecondsPerGb());
+        return warm(target, "bench-spread", 300, 5);
+    }
+
+    private static Map<String, Double> warm(Target target, String topic, int partitions, int lingerMs)
+            throws IOException {
+        target.cluster().createTopic(topic, partitions);
+        int seconds = (int) target.scaled(SECONDS, 2);
+        return warm(target, topic, lingerMs, RECORDS_PER_SECOND, seconds, target.seconds(MAX_WARM_UP_SECONDS, 1));
+    }
+
+    /** Runs a {@link SteadyLoad}. */
+    static Map<String, Double> warm(
+            Target target, String topic, int lingerMs, int rate, int seconds, int maxWarmUpSeconds) throws IOException {
+        target.onMeasured().begin();
+        return target.run(
+                SteadyLoad.class, TIMEOUT_SECONDS, target.jvms(), topic, lingerMs, rate, seconds, maxWarmUpSeconds);
+    }
+
+    static Map<String, Double> services(Target target) throws IOException {
+        for (int i = 0; i < ServicesLoad.TOPICS; i++) {
+            target.cluster().createTopic(ServicesLoad.topic(i), ServicesLoad.PARTITIONS);
+        }
+        target.onMeasured().begin();
+        return target.run(
+                ServicesLoad.class,
+                TIMEOUT_SECONDS,
+                target.jvms(),
+                target.scaled(SECONDS, 2),
+                target.seconds(MAX_WARM_UP_SECONDS, 1));
     }
 
     /** What came of a steady rate after a warm-up. */
     record Steady(Produced produced, double cpuSecondsPerGb) {}
-
-    static Steady steady(Target target, String topic, int partitions, int lingerMs) throws IOException {
-        target.cluster().createTopic(topic, partitions);
-        return steadily(target, topic, new Sending(RECORD_BYTES, RECORDS_PER_SECOND, lingerMs, BATCH_BYTES));
-    }
 
     static Steady steadily(Target target, String topic, Sending sending) throws IOException {
         int rate = sending.recordsPerSecond();

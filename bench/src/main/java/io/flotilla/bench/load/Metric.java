@@ -8,10 +8,35 @@ package io.flotilla.bench.load;
  * @param moreIsBetter false where less is better
  * @param targetVsKafka the goal of Flotilla's figure divided by that of Kafka's default; NaN for none
  * @param targetVsFsync the same against Kafka that syncs each message
+ * @param targetVsFloor the same against {@code bare-durable}
+ * @param target the goal of Flotilla's figure itself, in its unit; NaN for none
  */
-public record Metric(String key, String unit, boolean moreIsBetter, double targetVsKafka, double targetVsFsync) {
+public record Metric(
+        String key,
+        String unit,
+        boolean moreIsBetter,
+        double targetVsKafka,
+        double targetVsFsync,
+        double targetVsFloor,
+        double target) {
     /** The unit of figures that count records. */
     public static final String RECORDS = "records";
+
+    public Metric(String key, String unit, boolean moreIsBetter, double targetVsKafka, double targetVsFsync) {
+        this(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, Double.NaN, Double.NaN);
+    }
+
+    Metric withTarget(double goal) {
+        return new Metric(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, targetVsFloor, goal);
+    }
+
+    Metric withTargetVsFloor(double ratio) {
+        return new Metric(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, ratio, target);
+    }
+
+    public Metric withKey(String other) {
+        return new Metric(other, unit, moreIsBetter, targetVsKafka, targetVsFsync, targetVsFloor, target);
+    }
 
     static Metric more(String key, String unit) {
         return more(key, unit, Double.NaN, Double.NaN);
@@ -25,7 +50,7 @@ public record Metric(String key, String unit, boolean moreIsBetter, double targe
         return less(key, unit, Double.NaN, Double.NaN);
     }
 
-    static Metric less(String key, String unit, double targetVsKafka, double targetVsFsync) {
+    public static Metric less(String key, String unit, double targetVsKafka, double targetVsFsync) {
         return new Metric(key, unit, false, targetVsKafka, targetVsFsync);
     }
 }

@@ -21,8 +21,12 @@ final class PacedProducer implements AutoCloseable {
     private final byte[] value;
 
     PacedProducer(String bootstrap, String topic, int recordBytes, int lingerMs) {
-        Properties config =
-                ClientSettings.of(bootstrap, Map.of("acks", "all", "linger.ms", lingerMs, "batch.size", BATCH_BYTES));
+        this(bootstrap, topic, recordBytes, Map.of("linger.ms", lingerMs, "batch.size", BATCH_BYTES));
+    }
+
+    /** @param settings of the producer, where they differ from its defaults */
+    PacedProducer(String bootstrap, String topic, int recordBytes, Map<String, ?> settings) {
+        Properties config = ClientSettings.of(bootstrap, settings);
         this.producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         this.topic = topic;
         this.value = new byte[recordBytes];

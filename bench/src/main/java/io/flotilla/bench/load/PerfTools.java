@@ -12,8 +12,7 @@ public final class PerfTools {
     private static final int TIMEOUT_SECONDS = 900;
     private static final String TOOLS = "org.apache.kafka.tools.";
     private static final Pattern RATE = Pattern.compile("\\(([\\d.]+) MB/sec\\)");
-    private static final Pattern QUANTILES = Pattern.compile("(\\d+) ms 50th.* (\\d+) ms 99th, (\\d+) ms 99\\.9th");
-    private static final Pattern WINDOW_MAX = Pattern.compile("([\\d.]+) ms max latency\\.");
+    private static final Pattern P99 = Pattern.compile("(\\d+) ms 99th");
     private static final Pattern END_TO_END = Pattern.compile("50th = (\\d+), 99th = (\\d+), 99.9th = (\\d+)");
     private static final Pattern AVERAGE = Pattern.compile("Avg latency: ([\\d.]+)");
 
@@ -34,40 +33,19 @@ public final class PerfTools {
      */
     public record Sending(int recordBytes, int recordsPerSecond, int lingerMs, int batchBytes) {}
 
-    /**
-     * What ProducerPerformance said; MB are 2^20 bytes.
-     *
-     * @param settledMaxMs the longest that a record took of those acknowledged after the first five seconds, in which the
-     *     tool itself is compiled; NaN when it did not run for ten
-     */
-    public record Produced(double mbPerSecond, int p50Ms, int p99Ms, int p999Ms, double settledMaxMs) {
+    /** What ProducerPerformance said; MB are 2^20 bytes. */
+    public record Produced(double mbPerSecond, int p99Ms) {
         static Produced parse(String output) {
             String last = output.lines()
                     .filter(line -> line.contains("99.9th"))
                     .reduce((earlier, later) -> later)
                     .orElse("");
             Matcher rate = RATE.matcher(last);
-            Matcher quantiles = QUANTILES.matcher(last);
-            if (!rate.find() || !quantiles.find()) {
+            Matcher p99 = P99.matcher(last);
+            if (!rate.find() || !p99.find()) {
                 throw new CommandException("ProducerPerformance ended with an unknown line: " + last);
             }
-            return new Produced(
-                    Double.parseDouble(rate.group(1)),
-                    Integer.parseInt(quantiles.group(1)),
-                    Integer.parseInt(quantiles.group(2)),
-                    Integer.parseInt(quantiles.group(3)),
-                    settledMax(output));
-        }
-
-        /** A line stands for five seconds; the last one, with the quantiles, for all. */
-        private static double settledMax(String output) {
-            return WINDOW_MAX
-                    .matcher(output)
-                    .results()
-                    .skip(1)
-                    .mapToDouble(window -> Double.parseDouble(window.group(1)))
-                    .max()
-                    .orElse(Double.NaN);
+            return new Produced(Double.parseDouble(rate.group(1)), Integer.parseInt(p99.group(1)));
         }
     }
 
@@ -111,6 +89,17 @@ public final class PerfTools {
     }
 
     Produced produce(String topic, long records, Sending sending, String clientId) throws IOException {
+        return produce(topic, records, sending, "--record-size=" + sending.recordBytes(), "client.id=" + clientId);
+    }
+
+    /** Produces {@link Payloads}, compressed with a codec. */
+    Produced produceCompressed(String topic, long records, Sending sending, String codec) throws IOException {
+        String content = "--payload-file=" + Payloads.write(programs.directory());
+        return produce(topic, records, sending, content, "compression.type=" + codec);
+    }
+
+    private Produced produce(String topic, long records, Sending sending, String content, String property)
+            throws IOException {
         return Produced.parse(programs.kafkaTool(
                 TOOLS + "ProducerPerformance",
                 TIMEOUT_SECONDS,
@@ -122,13 +111,12 @@ public final class PerfTools {
                 topic,
                 "--num-records",
                 records,
-                "--record-size",
-                sending.recordBytes(),
+                content,
                 "--throughput",
                 sending.recordsPerSecond(),
                 "--command-property",
                 "acks=all",
-                "client.id=" + clientId,
+                property,
                 "linger.ms=" + sending.lingerMs(),
                 "batch.size=" + sending.batchBytes()));
     }

@@ -33,8 +33,23 @@ public record Target(BenchCluster cluster, Programs programs, double scale, Begi
     Map<String, Double> run(Class<?> load, int timeoutSeconds, Object... arguments) throws IOException {
         Object[] all = Stream.concat(Stream.of(cluster.bootstrap()), Stream.of(arguments))
                 .toArray();
-        String output = programs.ownProgram(load, timeoutSeconds, all);
+        return runAlone(load, timeoutSeconds, all);
+    }
+
+    /** Runs a load that does not use the cluster. */
+    Map<String, Double> runAlone(Class<?> load, int timeoutSeconds, Object... arguments) throws IOException {
+        String output = programs.ownProgram(load, timeoutSeconds, arguments);
         return new ObjectMapper().readValue(output, new TypeReference<>() {});
+    }
+
+    /** The brokers' processes, as an argument for a load. */
+    String jvms() {
+        return new Jvms(cluster.pids()).argument();
+    }
+
+    /** The same target, for a part of a workload that profiles leave out. */
+    Target unprofiled() {
+        return new Target(cluster, programs, scale, () -> {});
     }
 
     /** So many records at scale 1; at least some. */

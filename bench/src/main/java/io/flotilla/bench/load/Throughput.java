@@ -12,13 +12,28 @@ import java.util.Map;
 final class Throughput {
     static final String TOPIC_1K = "bench-1k";
     static final List<Metric> METRICS = List.of(
-            Metric.more("mb_s", "MB/s", 2, 3),
-            Metric.more("first_run_mb_s", "MB/s", 2, 3),
-            Metric.less("cpu_s_per_gb", "s/GB", 0.4, 0.3),
+            Metric.more("mb_s", "MB/s"),
+            Metric.more("first_run_mb_s", "MB/s"),
+            Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.3),
             Metric.less("client_cpu_s_per_gb", "s/GB"),
             Metric.less("p99_ms", "ms"),
             Metric.less("disk_bytes_per_byte", "per replica"),
             Metric.less("wakeups_per_mb", "all brokers"));
+
+    /** The raw figures have all of {@link #METRICS}. */
+    static final List<Metric> BRIEF_METRICS = List.of(Metric.more("mb_s", "MB/s"), Metric.less("cpu_s_per_gb", "s/GB"));
+
+    /** Bytes count before compression. */
+    static final List<Metric> COMPRESSED_METRICS = List.of(
+            Metric.more("mb_s", "MB/s"),
+            Metric.less("cpu_s_per_gb", "s/GB", 0.5, Double.NaN),
+            Metric.less("disk_bytes_per_byte", "per replica"));
+
+    static final List<Metric> TLS_METRICS = List.of(
+            Metric.more("mb_s", "MB/s"),
+            Metric.less("cpu_s_per_gb", "s/GB"),
+            Metric.more("consume_mb_s", "MB/s"),
+            Metric.less("consume_cpu_s_per_gb", "s/GB"));
 
     private static final int PARTITIONS = 6;
     private static final int RECORD_BYTES = 1024;
@@ -36,19 +51,43 @@ final class Throughput {
     static Map<String, Double> produce(Target target, String topic, int recordBytes, long fullRecords)
             throws IOException {
         long records = target.scaled(fullRecords, LEAST_RECORDS);
+        return twice(target, topic, (double) records * recordBytes, () -> target.tools()
+                .produce(topic, records, asFastAsItGoes(recordBytes)));
+    }
+
+    static Map<String, Double> produceCompressed(Target target, String codec) throws IOException {
+        String topic = "bench-" + codec;
+        long records = target.scaled(RECORDS, LEAST_RECORDS);
+        return twice(target, topic, (double) records * Payloads.BYTES, () -> target.tools()
+                .produceCompressed(topic, records, asFastAsItGoes(Payloads.BYTES), codec));
+    }
+
+    /** Produces as many records as {@link #consume} reads, in two runs, and reads them. */
+    static Map<String, Double> produceAndConsume(Target target) throws IOException {
+        Map<String, Double> figures = produce(target, TOPIC_1K, RECORD_BYTES, RECORDS / 2);
+        consume(target.unprofiled()).forEach((key, value) -> figures.put("consume_" + key, value));
+        return figures;
+    }
+
+    private interface ProducerRun {
+        Produced run() throws IOException;
+    }
+
+    /** @param bytes of the records of one run */
+    private static Map<String, Double> twice(Target target, String topic, double bytes, ProducerRun producer)
+            throws IOException {
         target.cluster().createTopic(topic, PARTITIONS);
-        Produced first = target.tools().produce(topic, records, asFastAsItGoes(recordBytes));
+        Produced first = producer.run();
         target.onMeasured().begin();
         double cpuBefore = target.cluster().cpuSeconds();
         double clientBefore = target.programs().cpuSeconds();
         long writtenBefore = target.cluster().writtenBytes();
         long wakeUpsBefore = target.cluster().wakeUps();
-        Produced second = target.tools().produce(topic, records, asFastAsItGoes(recordBytes));
+        Produced second = producer.run();
         double cpu = target.cluster().cpuSeconds() - cpuBefore;
         double client = target.programs().cpuSeconds() - clientBefore;
         double written = target.cluster().writtenBytes() - writtenBefore;
         double wakeUps = target.cluster().wakeUps() - wakeUpsBefore;
-        double bytes = (double) records * recordBytes;
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put("mb_s", second.mbPerSecond());
         figures.put("first_run_mb_s", first.mbPerSecond());

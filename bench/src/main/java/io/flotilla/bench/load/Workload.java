@@ -24,14 +24,24 @@ public enum Workload {
     PRODUCE_100B(
             "produce_100b",
             "the same with records of 100 bytes",
-            Throughput.METRICS,
+            Throughput.BRIEF_METRICS,
             target -> Throughput.produce(target, "bench-100b", 100, 5_000_000)),
+    PRODUCE_LZ4(
+            "produce_lz4",
+            "the same with JSON records of 1 KB in lz4 batches",
+            Throughput.COMPRESSED_METRICS,
+            target -> Throughput.produceCompressed(target, "lz4")),
+    PRODUCE_ZSTD(
+            "produce_zstd",
+            "the same in zstd batches",
+            Throughput.COMPRESSED_METRICS,
+            target -> Throughput.produceCompressed(target, "zstd")),
     LATENCY_1K(
             "latency_1k",
-            "4,000 records/s of 1 KB, linger.ms=0, 6 partitions; from send to acknowledgement",
+            "4,000 records/s of 1 KB, linger.ms=0, 6 partitions; from when a record is due to its acknowledgement",
             List.of(
                     Metric.less("p50_ms", "ms"),
-                    Metric.less("p99_ms", "ms", 0.5, 0.25),
+                    Metric.less("p99_ms", "ms"),
                     Metric.less("p99.9_ms", "ms"),
                     Metric.less("settled_max_ms", "ms")),
             Latency::produce),
@@ -44,6 +54,11 @@ public enum Workload {
                     Metric.less("cpu_s_per_gb", "s/GB", 0.7, Double.NaN),
                     Metric.less("from_disk_pct", "% of the bytes")),
             Throughput::consume),
+    LATENCY_CURVE(
+            "latency_curve",
+            "rising fixed rates of 1 KB records until saturation, default settings, 6 partitions",
+            LatencyCurve.METRICS,
+            LatencyCurve::measure),
     END_TO_END(
             "end_to_end",
             "one record of 1 KB at a time, from send until a consumer has it",
@@ -58,9 +73,14 @@ public enum Workload {
             "4,000 records/s of 1 KB over 300 partitions, linger.ms=5",
             List.of(
                     Metric.less("p50_ms", "ms"),
-                    Metric.less("p99_ms", "ms", 0.5, 0.25),
-                    Metric.less("cpu_s_per_gb", "s/GB", 0.5, 0.4)),
+                    Metric.less("p99_ms", "ms"),
+                    Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.8)),
             Latency::spread),
+    SERVICES_50(
+            "services_50",
+            "50 producers send 2,000 records/s of 1 KB to 50 consumers in 5 groups; from when a record is due until a consumer has it",
+            List.of(Metric.less("p50_ms", "ms"), Metric.less("p99_ms", "ms"), Metric.less("cpu_s_per_gb", "s/GB")),
+            Latency::services),
     LAGGING_READERS(
             "lagging_readers",
             "records of 1 KB at half of the rate that goes, alone and while 20 consumers read from the start, 40 MB/s in all",
@@ -91,12 +111,18 @@ public enum Workload {
             "a producer sends as fast as its quota of 5 MB/s allows, beside one with 500 records/s",
             Throttled.METRICS,
             Throttled::measure),
+    EVENT_LOOPS(
+            "event_loops",
+            "one broker with two event loops against one, on memory disks, fed from inside its process",
+            EventLoopsLoad.METRICS,
+            target -> target.runAlone(EventLoopsLoad.class, 300, target.seconds(8, 1), target.seconds(20, 1))),
     IDLE_1000(
             "idle_1000",
             "1,000 partitions created and left alone",
             List.of(
                     Metric.less("create_s", "s", 1.0, Double.NaN),
-                    Metric.less("led_s", "s"),
+                    Metric.less("led_s", "s", 2, Double.NaN),
+                    Metric.less("serving_s", "s"),
                     Metric.less("cpu_pct_per_broker", "% of a core", 0.4, Double.NaN),
                     Metric.less("rss_mb_per_broker", "MiB", 0.6, Double.NaN)),
             Idle::measure),
@@ -115,7 +141,32 @@ public enum Workload {
                     Metric.less("failed", Metric.RECORDS),
                     Metric.less("lost", Metric.RECORDS),
                     Metric.less("duplicated", Metric.RECORDS)),
-            Failover::measure);
+            Failover::measure),
+    TLS_1K(
+            "tls_1k",
+            "half of produce_1k, then consume_1k, with SASL_SSL, also between brokers, and ACLs",
+            Throughput.TLS_METRICS,
+            Throughput::produceAndConsume),
+    PARTITIONS_10K(
+            "partitions_10k",
+            "10,000 partitions created, then all brokers restarted",
+            ManyPartitions.RESTART_METRICS,
+            target -> ManyPartitions.restart(target, 10_000)),
+    PARTITIONS_50K(
+            "partitions_50k",
+            "50,000 partitions created and left alone, then kill -9 of a broker",
+            ManyPartitions.FAILOVER_METRICS,
+            target -> ManyPartitions.failover(target, 50_000));
+
+    /** The cluster that a workload runs on. */
+    public enum Cluster {
+        /** One for all such workloads of a round, which warm it up for each other. */
+        SHARED,
+        /** Its own, with TLS, passwords and ACLs. */
+        SECURED,
+        /** Its own, which gets no records. */
+        EMPTY
+    }
 
     private static final Set<Workload> PRODUCING = EnumSet.of(PRODUCE_1K, PRODUCE_100B, LATENCY_1K, SPREAD_300);
 
@@ -149,8 +200,19 @@ public enum Workload {
         return metrics;
     }
 
+    public Cluster cluster() {
+        return switch (this) {
+            case TLS_1K -> Cluster.SECURED;
+            case PARTITIONS_10K, PARTITIONS_50K -> Cluster.EMPTY;
+            default -> Cluster.SHARED;
+        };
+    }
+
     /** Whether a system can do it: what keeps nothing has nothing to read, to leave alone or to lose. */
     public boolean isFor(SystemUnderTest system) {
+        if (this == EVENT_LOOPS) {
+            return system == SystemUnderTest.FLOTILLA;
+        }
         return !system.isStandIn() || PRODUCING.contains(this);
     }
 
@@ -158,8 +220,9 @@ public enum Workload {
     public double mostGb(double scale) {
         return switch (this) {
             case PRODUCE_1K -> 7 * scale;
-            case PRODUCE_100B, SHARE_8 -> 3 * scale;
+            case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, SHARE_8 -> 3 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
+            case LATENCY_CURVE -> 15 * Math.min(1, 2 * scale);
             case TRANSACTIONS_16 -> 4 * Math.min(1, 2 * scale);
             default -> 0;
         };

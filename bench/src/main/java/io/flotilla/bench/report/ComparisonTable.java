@@ -4,8 +4,10 @@ import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Metric;
 import io.flotilla.bench.load.Workload;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * The table of a comparison: for each metric the median and range of each system, then the ratio of the medians of each Flotilla
@@ -26,13 +28,16 @@ public final class ComparisonTable {
 
     /** @param systems in the order of their columns */
     public static Rows of(Comparison comparison, List<SystemUnderTest> systems, List<Workload> workloads) {
+        Map<String, List<Metric>> metrics = new LinkedHashMap<>();
+        workloads.forEach(workload -> metrics.put(workload.option(), workload.metrics()));
+        return of(comparison, systems, metrics);
+    }
+
+    /** @param metrics the rows, by the name of their workload */
+    static Rows of(Comparison comparison, List<SystemUnderTest> systems, Map<String, List<Metric>> metrics) {
         ComparisonTable table = new ComparisonTable(comparison, systems);
         List<List<String>> rows = new ArrayList<>();
-        for (Workload workload : workloads) {
-            for (Metric metric : workload.metrics()) {
-                rows.add(table.row(workload, metric));
-            }
-        }
+        metrics.forEach((workload, own) -> own.forEach(metric -> rows.add(table.row(workload, metric))));
         return new Rows(table.headings(), rows);
     }
 
@@ -45,17 +50,17 @@ public final class ComparisonTable {
         return headings;
     }
 
-    private List<String> row(Workload workload, Metric metric) {
-        List<String> row = new ArrayList<>(List.of(workload.option(), metric.key(), metric.unit()));
+    private List<String> row(String workload, Metric metric) {
+        List<String> row = new ArrayList<>(List.of(workload, metric.key(), metric.unit()));
         for (SystemUnderTest system : systems) {
-            List<Double> figures = comparison.figures(system.option(), workload.option(), metric.key());
-            row.add(figures.isEmpty() ? "-" : Spread.of(figures).text());
+            List<Double> figures = comparison.figures(system.option(), workload, metric.key());
+            row.add(figures.isEmpty() ? "-" : figure(system, Spread.of(figures), metric));
         }
         for (SystemUnderTest flotilla : flotillas) {
             for (SystemUnderTest rival : rivals) {
                 row.add(ratio(
-                        comparison.figures(flotilla.option(), workload.option(), metric.key()),
-                        comparison.figures(rival.option(), workload.option(), metric.key()),
+                        comparison.figures(flotilla.option(), workload, metric.key()),
+                        comparison.figures(rival.option(), workload, metric.key()),
                         metric,
                         target(flotilla, rival, metric)));
             }
@@ -63,13 +68,20 @@ public final class ComparisonTable {
         return row;
     }
 
+    private static String figure(SystemUnderTest system, Spread spread, Metric metric) {
+        double target = system == SystemUnderTest.FLOTILLA ? metric.target() : Double.NaN;
+        return spread.text() + verdict(spread.median(), metric, target, "");
+    }
+
     /** Without sync before acknowledgement Flotilla competes with Kafka's default alone. */
     private static double target(SystemUnderTest flotilla, SystemUnderTest rival, Metric metric) {
         if (rival == SystemUnderTest.KAFKA) {
             return metric.targetVsKafka();
         }
-        boolean bothSync = flotilla == SystemUnderTest.FLOTILLA && rival == SystemUnderTest.KAFKA_FSYNC;
-        return bothSync ? metric.targetVsFsync() : Double.NaN;
+        if (flotilla != SystemUnderTest.FLOTILLA || rival == SystemUnderTest.FLOTILLA_OTHER) {
+            return Double.NaN;
+        }
+        return rival.isStandIn() ? metric.targetVsFloor() : metric.targetVsFsync();
     }
 
     /** "2.31x", with a target "2.31x (target 2x: met)"; "-" where a side is missing, the divisor is 0, or records were counted. */
@@ -79,12 +91,15 @@ public final class ComparisonTable {
             return "-";
         }
         double ratio = Spread.of(ours).median() / Spread.of(theirs).median();
-        String text = String.format(Locale.ROOT, "%.2fx", ratio);
+        return String.format(Locale.ROOT, "%.2fx", ratio) + verdict(ratio, metric, target, "x");
+    }
+
+    private static String verdict(double value, Metric metric, double target, String unit) {
         if (Double.isNaN(target)) {
-            return text;
+            return "";
         }
-        boolean met = metric.moreIsBetter() ? ratio >= target : ratio <= target;
-        return text + " (target " + (metric.moreIsBetter() ? ">= " : "<= ") + Numbers.text(target) + "x: "
+        boolean met = metric.moreIsBetter() ? value >= target : value <= target;
+        return " (target " + (metric.moreIsBetter() ? ">= " : "<= ") + Numbers.text(target) + unit + ": "
                 + (met ? "met" : "missed") + ")";
     }
 }

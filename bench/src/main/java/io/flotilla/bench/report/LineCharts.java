@@ -1,12 +1,15 @@
 package io.flotilla.bench.report;
 
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
-/** A picture of some curves over the same axis: a chart per figure, a colour per system. The axis is logarithmic, values begin at 0. */
+/** A picture of some curves over the same axis: a chart per figure, a colour per system. The axis is logarithmic; values begin at 0 or are logarithmic too. */
 public final class LineCharts {
     private static final int CHART_WIDTH = 380;
     private static final int CHART_HEIGHT = 240;
@@ -22,14 +25,25 @@ public final class LineCharts {
 
     private final String title;
     private final String axis;
+    private final boolean logarithmic;
     private final List<Chart> charts = new ArrayList<>();
 
     private record Chart(String title, Map<String, SortedMap<Double, Double>> curves) {}
 
     /** @param axis what the numbers along the bottom are */
     public LineCharts(String title, String axis) {
+        this(title, axis, false);
+    }
+
+    private LineCharts(String title, String axis, boolean logarithmic) {
         this.title = title;
         this.axis = axis;
+        this.logarithmic = logarithmic;
+    }
+
+    /** Charts whose values, all above 0, span several powers of ten. */
+    static LineCharts logarithmic(String title, String axis) {
+        return new LineCharts(title, axis, true);
     }
 
     /** Adds a chart with a curve per system, points by their place on the axis, which is above 0. */
@@ -55,8 +69,16 @@ public final class LineCharts {
         return svg.finish();
     }
 
-    /** Where values lie in the picture. */
-    private record Frame(double left, double top, double width, double height, double first, double last, double most) {
+    /** Where values lie in the picture. They are logarithmic unless {@code least} is 0. */
+    private record Frame(
+            double left,
+            double top,
+            double width,
+            double height,
+            double first,
+            double last,
+            double least,
+            double most) {
         double x(double at) {
             return last > first
                     ? left + width * (Math.log(at) - Math.log(first)) / (Math.log(last) - Math.log(first))
@@ -64,18 +86,27 @@ public final class LineCharts {
         }
 
         double y(double value) {
-            return top + height - height * value / most;
+            return top
+                    + height
+                    - height * (least == 0 ? value / most : Math.log(value / least) / Math.log(most / least));
+        }
+
+        double[] gridValues() {
+            return least == 0
+                    ? IntStream.rangeClosed(0, GRID_LINES)
+                            .mapToDouble(i -> most * i / GRID_LINES)
+                            .toArray()
+                    : DoubleStream.iterate(least, value -> value < 2 * most, value -> value * 10)
+                            .toArray();
         }
     }
 
     private void draw(Svg svg, Chart chart, int x, int y) {
         SortedMap<Double, Double> all = new TreeMap<>();
-        double most = 0;
+        DoubleSummaryStatistics values = new DoubleSummaryStatistics();
         for (SortedMap<Double, Double> curve : chart.curves().values()) {
             all.putAll(curve);
-            most = Math.max(
-                    most,
-                    curve.values().stream().mapToDouble(value -> value).max().orElse(0));
+            curve.values().forEach(values::accept);
         }
         svg.text(x + LEFT_MARGIN, y + 16, "start", chart.title());
         if (all.isEmpty()) {
@@ -88,7 +119,8 @@ public final class LineCharts {
                 CHART_HEIGHT - TITLE_HEIGHT - AXIS_HEIGHT,
                 all.firstKey(),
                 all.lastKey(),
-                roundedUp(most));
+                logarithmic ? Math.pow(10, Math.floor(Math.log10(values.getMin()))) : 0,
+                logarithmic ? Math.pow(10, Math.floor(Math.log10(values.getMax())) + 1) : roundedUp(values.getMax()));
         drawAxes(svg, frame, all);
         int colour = 0;
         for (SortedMap<Double, Double> curve : chart.curves().values()) {
@@ -97,13 +129,12 @@ public final class LineCharts {
     }
 
     private void drawAxes(Svg svg, Frame frame, SortedMap<Double, Double> points) {
-        for (int i = 0; i <= GRID_LINES; i++) {
-            double value = frame.most() * i / GRID_LINES;
+        for (double value : frame.gridValues()) {
             svg.line(frame.left(), frame.y(value), frame.left() + frame.width(), frame.y(value), GREY);
             svg.text(frame.left() - 5, frame.y(value) + 4, "end", Numbers.text(value));
         }
         double bottom = frame.top() + frame.height();
-        double free = frame.left() - 1;
+        double free = Double.NEGATIVE_INFINITY;
         for (double at : points.keySet()) {
             String label = Numbers.text(at);
             double half = 3.5 * label.length();

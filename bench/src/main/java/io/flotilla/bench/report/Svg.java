@@ -14,13 +14,6 @@ final class Svg {
         append("<rect width=\"100%%\" height=\"100%%\" fill=\"#fff\"/>%n");
     }
 
-    void rect(double x, double y, double width, double height, String fill, String tooltip) {
-        append(
-                "<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\">"
-                        + "<title>%s</title></rect>%n",
-                x, y, width, height, fill, escaped(tooltip));
-    }
-
     void line(double x1, double y1, double x2, double y2, String colour) {
         append("<path d=\"M%.1f %.1fL%.1f %.1f\" stroke=\"%s\"/>%n", x1, y1, x2, y2, colour);
     }

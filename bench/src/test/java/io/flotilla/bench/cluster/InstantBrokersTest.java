@@ -23,7 +23,7 @@ class InstantBrokersTest {
     @Test
     void kafkasClientsTakeThemForACluster() throws Exception {
         List<Integer> ports = FreePorts.find(3);
-        InstantBrokers.start(SystemUnderTest.INSTANT, ports, data);
+        InstantBrokers.start(ports, data);
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
                 ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
@@ -50,21 +50,8 @@ class InstantBrokersTest {
     }
 
     @Test
-    void bareReplicasWriteAsMuchAsWasSentThreeTimes() throws Exception {
-        int port = start(SystemUnderTest.BARE);
-        try (KafkaProducer<String, String> producer = producer(port)) {
-            for (int i = 0; i < 21; i++) {
-                producer.send(new ProducerRecord<>("t", "x".repeat(BareLog.PIECE_BYTES / 2)));
-            }
-        }
-        for (String replica : List.of("leader", "follower-1", "follower-2")) {
-            assertGrowsTo(file(port, replica), 10L * BareLog.PIECE_BYTES);
-        }
-    }
-
-    @Test
     void durableReplicasAnswerWhatTwoOfThemHaveAndTheThirdFollows() throws Exception {
-        int port = start(SystemUnderTest.BARE_DURABLE);
+        int port = start();
         int bytes = BareLog.PIECE_BYTES / 10;
         try (KafkaProducer<String, String> producer = producer(port)) {
             for (long sent = 1; sent <= 25; sent++) {
@@ -78,9 +65,9 @@ class InstantBrokersTest {
     }
 
     /** Starts one broker with a topic "t", and returns its port. */
-    private int start(SystemUnderTest standIn) throws Exception {
+    private int start() throws Exception {
         int port = FreePorts.find(1).get(0);
-        InstantBrokers.start(standIn, List.of(port), data);
+        InstantBrokers.start(List.of(port), data);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port))) {
             admin.createTopics(List.of(new NewTopic("t", 1, (short) 3))).all().get(30, TimeUnit.SECONDS);
         }

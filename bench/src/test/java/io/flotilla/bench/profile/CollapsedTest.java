@@ -2,11 +2,22 @@ package io.flotilla.bench.profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CollapsedTest {
+    @Test
+    void aFlameGraphShowsTheTitleAndTheFrames(@TempDir Path directory) throws Exception {
+        Path page = directory.resolve("profile.html");
+
+        FlameGraphs.write(page, "Flotilla, cpu", Map.of("main;fdatasync", 30L));
+
+        assertThat(page).content().contains("Flotilla, cpu", "fdatasync");
+    }
+
     @Test
     void stacksAreReadWithTheirSamples() {
         assertThat(Collapsed.parse(List.of("main;A.run;[unknown frame] 3", "main 2", "main 1", "")))

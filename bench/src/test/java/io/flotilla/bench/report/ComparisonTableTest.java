@@ -35,14 +35,8 @@ class ComparisonTableTest {
                 .containsExactly("workload", "figure", "unit", "flotilla", "kafka", "flotilla / kafka");
         assertThat(rows.rows())
                 .contains(
-                        List.of(
-                                "produce_1k",
-                                "mb_s",
-                                "MB/s",
-                                "85 (80 to 90)",
-                                "42 (40 to 44)",
-                                "2.02x (target >= 2x: met)"),
-                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "10", "20", "0.50x (target <= 0.40x: missed)"),
+                        List.of("produce_1k", "mb_s", "MB/s", "85 (80 to 90)", "42 (40 to 44)", "2.02x"),
+                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "10", "20", "0.50x"),
                         List.of("produce_1k", "p99_ms", "ms", "7", "7", "1.00x"));
     }
 
@@ -56,6 +50,46 @@ class ComparisonTableTest {
 
         assertThat(rows.headings()).endsWith("flotilla / flotilla-other");
         assertThat(rows.rows()).contains(List.of("produce_1k", "mb_s", "MB/s", "90", "60", "1.50x"));
+    }
+
+    @Test
+    void theFloorAndAbsoluteTargetsGetVerdicts() {
+        Map<String, Double> many = Map.of("led_s", 7.0, "restart_s", 11.0);
+        List<Run> runs = List.of(
+                run(1, SystemUnderTest.FLOTILLA, 90, 7),
+                run(1, SystemUnderTest.BARE_DURABLE, 90, 5),
+                new Run(1, "flotilla", Map.of("partitions_10k", many), Map.of()));
+
+        Rows rows = ComparisonTable.of(
+                new Comparison(null, "", Map.of(), runs),
+                List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.BARE_DURABLE),
+                List.of(Workload.PRODUCE_1K, Workload.PARTITIONS_10K));
+
+        assertThat(rows.rows())
+                .contains(
+                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "7", "5", "1.40x (target <= 1.30x: missed)"),
+                        List.of("partitions_10k", "led_s", "s", "7 (target <= 8: met)", "-", "-"),
+                        List.of("partitions_10k", "restart_s", "s", "11 (target <= 10: missed)", "-", "-"));
+    }
+
+    @Test
+    void latenciesAreComparedAtFractionsOfKafkasHighestRate() {
+        Map<String, Double> flotilla =
+                Map.of("highest_rate", 64_000.0, "p50_ms@4000", 2.0, "p99_ms@4000", 5.0, "p99_ms@16000", 20.0);
+        Map<String, Double> kafka =
+                Map.of("highest_rate", 16_000.0, "p50_ms@4000", 4.0, "p99_ms@4000", 50.0, "p99_ms@16000", 40.0);
+        List<Run> runs = List.of(
+                new Run(1, "flotilla", Map.of("latency_curve", flotilla), Map.of()),
+                new Run(1, "kafka", Map.of("latency_curve", kafka), Map.of()));
+        List<SystemUnderTest> systems =
+                List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.KAFKA, SystemUnderTest.BARE_DURABLE);
+
+        Rows rows = new LatencyReport(new Comparison(null, "", Map.of(), runs), systems).table();
+
+        assertThat(rows.rows())
+                .contains(
+                        List.of("latency_curve", "p99_ms@4000", "ms", "5", "50", "0.10x (target <= 0.33x: met)"),
+                        List.of("latency_curve", "p99_ms@16000", "ms", "20", "40", "0.50x (target <= 0.33x: missed)"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.flotilla.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.StringReader;
 import java.util.Map;
@@ -35,39 +36,16 @@ class PicturesTest {
     }
 
     @Test
-    void framesAreAsWideAsTheirShareAndLieOnTheirCallers() throws Exception {
-        Map<String, Long> stacks =
-                new TreeMap<>(Map.of("main;io/flotilla/A.run;write", 30L, "main;java/B.<init>", 10L));
+    void powersOfTenAreEvenlySpacedInLogarithmicCharts() throws Exception {
+        LineCharts charts = LineCharts.logarithmic("Latency", "records/s");
+        charts.add("p99", Map.of("Flotilla", new TreeMap<>(Map.of(1.0, 5.0, 2.0, 50.0, 3.0, 500.0))));
 
-        Element svg = parsed(FlameGraph.svg("A \"title\" & more", stacks));
+        Element svg = parsed(charts.svg());
 
-        Element main = withTooltip(svg, "rect", "main: 100.0 %, 40 samples");
-        Element ours = withTooltip(svg, "rect", "io/flotilla/A.run: 75.0 %");
-        Element init = withTooltip(svg, "rect", "java/B.<init>: 25.0 %");
-        Element write = withTooltip(svg, "rect", "write: 75.0 %");
-        assertThat(number(ours, "width")).isEqualTo(899.5);
-        assertThat(number(init, "x")).isEqualTo(900);
-        assertThat(number(ours, "y")).isLessThan(number(main, "y"));
-        assertThat(number(write, "y")).isLessThan(number(ours, "y"));
-    }
-
-    @Test
-    void framesTooNarrowToSeeAreLeftOut() throws Exception {
-        Map<String, Long> stacks = Map.of("wide", 100_000L, "narrow", 1L);
-
-        assertThat(FlameGraph.svg("title", stacks)).contains("wide").doesNotContain("narrow");
-    }
-
-    @Test
-    void aProfileWithoutSamplesIsAPictureToo() throws Exception {
-        assertThat(parsed(FlameGraph.svg("title", Map.of())).getTagName()).isEqualTo("svg");
-    }
-
-    @Test
-    void ofLongNamesTheEndIsShown() {
-        assertThat(FlameGraph.shortened("io/flotilla/log/Flusher.round", 40)).isEqualTo("Flusher.round");
-        assertThat(FlameGraph.shortened("io/flotilla/log/Flusher.round", 8)).isEqualTo("Flushe..");
-        assertThat(FlameGraph.shortened("fdatasync", 20)).isEqualTo("fdatasync");
+        double low = number(withTooltip(svg, "circle", "1: 5"), "cy");
+        double middle = number(withTooltip(svg, "circle", "2: 50"), "cy");
+        double high = number(withTooltip(svg, "circle", "3: 500"), "cy");
+        assertThat(low - middle).isPositive().isCloseTo(middle - high, within(0.2));
     }
 
     @Test

@@ -1,0 +1,82 @@
+package io.flotilla.bench.cluster;
+
+import io.flotilla.cli.CommandException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.NullMarked;
+
+/** Waits for the leaders of a topic's partitions. All methods block, and throw {@link CommandException} after two minutes. */
+@NullMarked
+public final class Leaders {
+    private static final int TIMEOUT_SECONDS = 120;
+    private static final int POLL_MS = 50;
+
+    private final Admin admin;
+
+    Leaders(Admin admin) {
+        this.admin = admin;
+    }
+
+    /** Waits until the cluster's metadata names a leader for every partition. */
+    public void await(String topic) {
+        awaitOtherThan(Node.noNode().id(), topic);
+    }
+
+    /** Waits until the cluster's metadata names another leader than this broker for every partition. */
+    public void awaitOtherThan(int broker, String topic) {
+        poll(
+                topic + " has partitions without a leader",
+                () -> admin.describeTopics(List.of(topic)).allTopicNames().thenApply(topics -> topics.values().stream()
+                        .flatMap(description -> description.partitions().stream())
+                        .allMatch(partition -> partition.leader() != null
+                                && !partition.leader().isEmpty()
+                                && partition.leader().id() != broker)));
+    }
+
+    /** Waits until every partition's leader answers with its offsets. Kafka names a leader before that broker has created the log. */
+    public void awaitServing(String topic, int partitions) {
+        Map<TopicPartition, OffsetSpec> all = IntStream.range(0, partitions)
+                .boxed()
+                .collect(Collectors.toMap(index -> new TopicPartition(topic, index), index -> OffsetSpec.latest()));
+        poll(
+                topic + " has partitions that do not serve",
+                () -> admin.listOffsets(all).all().thenApply(offsets -> true));
+    }
+
+    private interface Check {
+        KafkaFuture<Boolean> start();
+    }
+
+    private static void poll(String problem, Check check) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        try {
+            while (!passes(check)) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new CommandException("after " + TIMEOUT_SECONDS + " s, " + problem);
+                }
+                Thread.sleep(POLL_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandException("interrupted");
+        }
+    }
+
+    private static boolean passes(Check check) throws InterruptedException {
+        try {
+            return check.start().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
+    }
+}

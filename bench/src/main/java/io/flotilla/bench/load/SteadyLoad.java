@@ -1,0 +1,88 @@
+package io.flotilla.bench.load;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A program that measures a warm producer at fixed rates of 1 KB records, and prints one line of JSON. Latency counts from when a record
+ * was due, so a stall also counts against the records that it kept from being sent.
+ */
+@NullMarked
+public final class SteadyLoad {
+    /** In place of a rate: climbs {@link LatencyCurve#RATES} until the cluster is saturated. */
+    static final int CURVE = 0;
+
+    private static final int RECORD_BYTES = 1024;
+    private static final int WARM_UP_REPETITION_SECONDS = 5;
+    private static final int CURVE_WARM_UP_RATE = 8_000;
+
+    /** A cluster sustains a rate if it acknowledges at least this share of it. */
+    private static final double SUSTAINED = 0.95;
+
+    /** Lower than {@link #SUSTAINED}, so that one stall at the end of a step does not end the curve. */
+    private static final double SATURATED = 0.85;
+
+    private final PacedProducer producer;
+    private final Jvms jvms;
+    private final int seconds;
+
+    private SteadyLoad(PacedProducer producer, Jvms jvms, int seconds) {
+        this.producer = producer;
+        this.jvms = jvms;
+        this.seconds = seconds;
+    }
+
+    /**
+     * Runs the load. Arguments: bootstrap servers, the brokers' process ids, topic, {@code linger.ms}, records per second or
+     * {@link #CURVE}, seconds for each rate, most seconds of warm-up.
+     */
+    public static void main(String[] arguments) throws Exception {
+        Jvms jvms = Jvms.parse(arguments[1]);
+        int rate = Integer.parseInt(arguments[4]);
+        Map<String, Object> settings = Map.of("linger.ms", arguments[3]);
+        try (PacedProducer producer = new PacedProducer(arguments[0], arguments[2], RECORD_BYTES, settings)) {
+            Map<String, Double> figures = new LinkedHashMap<>(jvms.warmUp(
+                    Integer.parseInt(arguments[6]),
+                    () -> producer.send(rate == CURVE ? CURVE_WARM_UP_RATE : rate, WARM_UP_REPETITION_SECONDS)));
+            SteadyLoad load = new SteadyLoad(producer, jvms, Integer.parseInt(arguments[5]));
+            figures.putAll(rate == CURVE ? load.curve() : load.step(rate).figures());
+            System.out.println(new ObjectMapper().writeValueAsString(figures));
+        }
+    }
+
+    private Map<String, Double> curve() throws ExecutionException {
+        Map<String, Double> figures = new LinkedHashMap<>();
+        for (int rate : LatencyCurve.RATES) {
+            Step step = step(rate);
+            step.figures().forEach((name, value) -> figures.put(LatencyCurve.key(name, rate), value));
+            if (step.acknowledgedShare() >= SUSTAINED) {
+                figures.put(LatencyCurve.HIGHEST_RATE, (double) rate);
+            } else if (step.acknowledgedShare() < SATURATED) {
+                break;
+            }
+        }
+        return figures;
+    }
+
+    private record Step(double acknowledgedShare, Map<String, Double> figures) {}
+
+    private Step step(int rate) throws ExecutionException {
+        // The first second at a new rate grows buffers and does not count.
+        producer.send(rate, 1);
+        double cpuBefore = jvms.cpuSeconds();
+        Stopwatch stopwatch = new Stopwatch();
+        long[] latencies = producer.send(rate, seconds);
+        double share = seconds / stopwatch.seconds();
+        double gigabytes = (double) latencies.length * RECORD_BYTES / 1e9;
+        Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("p50_ms", ConnectionLoad.quantile(latencies, 0.5));
+        figures.put("p99_ms", ConnectionLoad.quantile(latencies, 0.99));
+        figures.put("p99.9_ms", ConnectionLoad.quantile(latencies, 0.999));
+        figures.put("settled_max_ms", ConnectionLoad.quantile(latencies, 1));
+        figures.put("cpu_s_per_gb", (jvms.cpuSeconds() - cpuBefore) / gigabytes);
+        return new Step(share, figures);
+    }
+}

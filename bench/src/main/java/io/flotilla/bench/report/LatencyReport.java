@@ -1,0 +1,79 @@
+package io.flotilla.bench.report;
+
+import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.LatencyCurve;
+import io.flotilla.bench.load.Metric;
+import io.flotilla.bench.load.Workload;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The latency curves of a comparison, as a picture and as a table. */
+@NullMarked
+public final class LatencyReport {
+    private static final List<Metric> QUANTILES =
+            List.of(Metric.less("p50_ms", "ms", 1, Double.NaN), Metric.less("p99_ms", "ms", 0.33, Double.NaN));
+
+    private final Comparison comparison;
+    private final List<SystemUnderTest> systems;
+
+    /** Reports on those of the systems that have a curve. */
+    public LatencyReport(Comparison comparison, List<SystemUnderTest> systems) {
+        this.comparison = comparison;
+        this.systems = systems.stream()
+                .filter(system -> !curve(comparison, system, "p50_ms").isEmpty())
+                .toList();
+    }
+
+    /** Whether no system has a curve. */
+    public boolean isEmpty() {
+        return systems.isEmpty();
+    }
+
+    /** Draws each quantile against the offered load. */
+    public String svg() {
+        LineCharts charts =
+                LineCharts.logarithmic("Produce latency of a warm client, acks=all", "offered records/s of 1 KB");
+        for (Metric quantile : QUANTILES) {
+            Map<String, SortedMap<Double, Double>> curves = new LinkedHashMap<>();
+            systems.forEach(system -> curves.put(system.label(), curve(comparison, system, quantile.key())));
+            charts.add(quantile.key().replace("_", ", "), curves);
+        }
+        return charts.svg();
+    }
+
+    /** The highest rate of each system, and the quantiles at a quarter, half and all of the highest rate of Kafka or else the first system. */
+    public Rows table() {
+        Map<String, List<Metric>> rows = new LinkedHashMap<>();
+        List<Metric> metrics = new ArrayList<>(Workload.LATENCY_CURVE.metrics());
+        SystemUnderTest reference = systems.contains(SystemUnderTest.KAFKA) ? SystemUnderTest.KAFKA : systems.get(0);
+        int highest = figures(comparison, reference, LatencyCurve.HIGHEST_RATE).stream()
+                .mapToInt(Double::intValue)
+                .min()
+                .orElse(0);
+        for (int rate : List.of(highest / 4, highest / 2, highest)) {
+            QUANTILES.forEach(quantile -> metrics.add(quantile.withKey(LatencyCurve.key(quantile.key(), rate))));
+        }
+        rows.put(Workload.LATENCY_CURVE.option(), metrics);
+        return ComparisonTable.of(comparison, systems, rows);
+    }
+
+    private static SortedMap<Double, Double> curve(Comparison comparison, SystemUnderTest system, String figure) {
+        SortedMap<Double, Double> curve = new TreeMap<>();
+        for (int rate : LatencyCurve.RATES) {
+            List<Double> rounds = figures(comparison, system, LatencyCurve.key(figure, rate));
+            if (!rounds.isEmpty()) {
+                curve.put((double) rate, Spread.of(rounds).median());
+            }
+        }
+        return curve;
+    }
+
+    private static List<Double> figures(Comparison comparison, SystemUnderTest system, String key) {
+        return comparison.figures(system.option(), Workload.LATENCY_CURVE.option(), key);
+    }
+}
