@@ -9,7 +9,6 @@ import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.OffsetForLeaderEpochHandler;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.ProduceHandler;
-import io.flotilla.broker.api.data.ProduceRounds;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
@@ -43,9 +42,7 @@ final class RecordsComponent implements Component {
                 config.nodeId(),
                 config.get(BrokerProperties.REPLICA_SELECTOR).equals(BrokerProperties.RACK_AWARE_SELECTOR));
         return List.of(
-                new ProduceRounds(
-                        new ProduceHandler(partitions, transactions, clock),
-                        parts.environment().scheduler()::processors),
+                new ProduceHandler(partitions, transactions, clock),
                 new FetchHandler(
                         partitions,
                         sessions,

@@ -29,9 +29,7 @@ final class LogAppends {
         view.wrap(batch, batch.readerIndex());
         view.setBaseOffset(log.state().endOffset());
         view.setPartitionLeaderEpoch(term);
-        int bytes = batch.readableBytes();
         appendReplicated(batch, nowMs, true);
-        log.reads().cached().appended(log.state().active(), bytes);
     }
 
     /** Appends whole batches as they are. Ownership passes. See {@link PartitionLog#appendReplicated}. */

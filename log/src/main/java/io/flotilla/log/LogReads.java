@@ -47,7 +47,6 @@ final class LogReads {
     private final LogReader reader;
     private final TimeSearch search;
     private final CheckedRanges checked;
-    private final CachedRecords cached;
     private final SequentialReads sequential = new SequentialReads();
     /** Of the log when positions were last known to mean what they meant, and how often segments had been swapped. */
     private int generation;
@@ -62,15 +61,10 @@ final class LogReads {
         this.reader = new LogReader(store.fileSystem(), store.patched(), store.allocator(), indexes);
         this.search = new TimeSearch(store.fileSystem(), indexes);
         this.checked = new CheckedRanges(store.recheckMs());
-        this.cached = new CachedRecords(store, reader);
     }
 
     IndexLookup indexes() {
         return indexes;
-    }
-
-    CachedRecords cached() {
-        return cached;
     }
 
     /** A part of a segment is about to be written, and is good. */
