@@ -14,7 +14,11 @@
   <modules>
     <module>connect</module>
     <module>flink</module>
+    <module>kafka-2.8</module>
     <module>kafka-3.9</module>
+    <module>kafka-4.4</module>
+    <module>spark</module>
+    <module>spring</module>
   </modules>
 
   <properties>

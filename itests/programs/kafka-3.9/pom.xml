@@ -8,4 +8,6 @@
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>3.9.1</version></dependency>
   </dependencies>
+
+  <build><sourceDirectory>../kafka-clients</sourceDirectory></build>
 </project>

@@ -9,15 +9,21 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.cli.Flotilla;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs {@code flotilla} commands against a cluster in the test's own JVM. Spaces separate the arguments. */
-record Cli(String bootstrap, String input) {
+record Cli(String bootstrap, String input, List<String> options) {
+    Cli(String bootstrap, String input) {
+        this(bootstrap, input, List.of());
+    }
+
     Cli(Clients clients) {
         this(clients.bootstrap(), "");
     }
 
     Cli reading(String text) {
-        return new Cli(bootstrap, text);
+        return new Cli(bootstrap, text, options);
     }
 
     /** The output of a command that must succeed. */
@@ -43,7 +49,9 @@ record Cli(String bootstrap, String input) {
     Command.Result run(String arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        String[] words = (arguments + " --bootstrap " + bootstrap).split(" ", -1);
+        String[] words = Stream.concat(
+                        Stream.of((arguments + " --bootstrap " + bootstrap).split(" ", -1)), options.stream())
+                .toArray(String[]::new);
         int exit = Flotilla.run(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, words);
         return new Command.Result(exit, out.toString(UTF_8), err.toString(UTF_8));
     }

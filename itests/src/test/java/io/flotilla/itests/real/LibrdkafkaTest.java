@@ -5,13 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A current librdkafka, through confluent-kafka for Python. kcat's is too old for the consumer group protocol. */
 @Tag("full")
-@ExtendWith(SharedCluster.class)
+@ExtendWith({SharedCluster.class, SecuredCluster.Shared.class})
 final class LibrdkafkaTest {
     private static final String PYTHON = System.getenv().getOrDefault("FLOTILLA_CONFLUENT_PYTHON", "python3");
     private static final String IS_CURRENT = "import confluent_kafka as k; assert k.libversion()[1] >= 0x020c0000";
@@ -31,11 +32,24 @@ final class LibrdkafkaTest {
             consumer.close()
             """;
 
-    @Test
-    void consumesWithTheConsumerProtocolAndGoesOnWhereItStopped(Clients clients) throws Exception {
+    @BeforeAll
+    static void isInstalled() {
         assumeTrue(
                 Command.of(PYTHON, "-c", IS_CURRENT).works(),
                 "confluent-kafka 2.12 or newer is not installed; set FLOTILLA_CONFLUENT_PYTHON to a Python that has it");
+    }
+
+    @Test
+    void copiesATopicInTransactions(SecuredCluster cluster) throws Exception {
+        Account user = cluster.createUser("python");
+        TransactionalCopy.verify(
+                user,
+                Command.of(PYTHON, "src/test/resources/clients/confluent_kafka_copy.py")
+                        .and(user.arguments()));
+    }
+
+    @Test
+    void consumesWithTheConsumerProtocolAndGoesOnWhereItStopped(Clients clients) throws Exception {
         clients.createTopic("librdkafka-orders", 2);
         clients.produce(new TopicPartition("librdkafka-orders", 1), "a", "b", "c");
 

@@ -13,19 +13,21 @@ final class Program {
     private Program() {}
 
     /** Returns the command that runs a main class with the classes and libraries of one module. */
-    static Command of(String module, String main) throws IOException {
+    static Command of(String module, String main, String... javaOptions) throws IOException {
         build();
         Path target = Path.of("target", "programs", module).toAbsolutePath();
         return Command.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + TestDirectory.empty(module + "-temporary"),
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                "-cp",
-                target.resolve("classes") + File.pathSeparator + Files.readString(target.resolve("libraries")),
-                main);
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx512m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.io.tmpdir=" + TestDirectory.empty(module + "-temporary"),
+                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn")
+                .and(javaOptions)
+                .and(
+                        "-cp",
+                        target.resolve("classes") + File.pathSeparator + Files.readString(target.resolve("libraries")),
+                        main);
     }
 
     private static synchronized void build() {

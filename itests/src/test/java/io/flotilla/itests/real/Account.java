@@ -1,0 +1,64 @@
+package io.flotilla.itests.real;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * A SCRAM user of a {@link SecuredCluster}, with its login in the forms that clients take.
+ *
+ * @param file the properties of a Java client
+ */
+record Account(String name, String bootstrap, Path file) {
+    /** Writes the user's properties into the directory. It does not create the user in the cluster. */
+    static Account create(String name, String bootstrap, Path directory) {
+        Account account = new Account(name, bootstrap, directory.resolve(name + ".properties"));
+        try {
+            Files.writeString(account.file(), account.properties(""));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return account;
+    }
+
+    String password() {
+        return name + "-secret";
+    }
+
+    Clients clients() {
+        return new Clients(bootstrap, settings());
+    }
+
+    Cli cli() {
+        return cli(bootstrap);
+    }
+
+    Cli cli(String brokers) {
+        return new Cli(brokers, "", List.of("--command-config", file.toString()));
+    }
+
+    /** The lines of {@link #file}, each with a prefix. */
+    String properties(String prefix) {
+        return settings().entrySet().stream()
+                .map(setting -> prefix + setting.getKey() + "=" + setting.getValue() + "\n")
+                .sorted()
+                .collect(Collectors.joining());
+    }
+
+    /** For scripts: bootstrap servers, CA file, user and password. */
+    String[] arguments() {
+        return new String[] {bootstrap, TestCertificates.CA_FILE.toString(), name, password()};
+    }
+
+    private Map<String, Object> settings() {
+        Map<String, Object> settings = SaslBroker.login("SCRAM-SHA-512", name, password());
+        settings.remove("ssl.truststore.certificates");
+        settings.put("ssl.truststore.location", TestCertificates.CA_FILE.toString());
+        settings.put("bootstrap.servers", bootstrap);
+        return settings;
+    }
+}

@@ -1,0 +1,103 @@
+package io.flotilla.itests.real;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/** Three broker processes with SASL_SSL, SCRAM and ACLs. A test takes it as a parameter through {@link Shared}. */
+final class SecuredCluster implements AutoCloseable {
+    private static final int BROKERS = 3;
+
+    private final Path directory = TestDirectory.empty("secured");
+    private final ProcessCluster brokers = ProcessCluster.stopped(BROKERS, directory);
+    private final Account admin = Account.create("admin", brokers.bootstrap(), directory);
+
+    private SecuredCluster() {
+        try {
+            for (int id = 1; id <= BROKERS; id++) {
+                brokers.startBroker(id, Release.PRESENT, properties(id));
+            }
+            brokers.awaitReady();
+            awaitLogin(admin);
+        } catch (IOException e) {
+            close();
+            throw new UncheckedIOException(e);
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Map<String, String> properties(int id) {
+        Map<String, String> all = new HashMap<>();
+        all.put("listeners", "SASL_SSL://127.0.0.1:" + brokers.port(id));
+        all.put("inter.broker.secret", "the secret of the test cluster");
+        all.put("ssl.keystore.location", TestCertificates.BROKER_FILE.toString());
+        all.put("ssl.truststore.location", TestCertificates.CA_FILE.toString());
+        all.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
+        all.put("sasl.scram.initial.users", admin.name() + "=" + admin.password());
+        all.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        all.put("super.users", "User:" + admin.name());
+        all.put("transaction.state.log.num.partitions", "5");
+        return all;
+    }
+
+    /** The super user. */
+    Account admin() {
+        return admin;
+    }
+
+    /** Creates a user with all rights on the topics, groups and transactional ids that start with its name, and no others. */
+    Account createUser(String name) {
+        Account user = Account.create(name, brokers.bootstrap(), directory);
+        admin.cli()
+                .out(
+                        "acl create --user %1$s --operation all --prefixed --topic %1$s --group %1$s --transactional-id %1$s"
+                                .formatted(name));
+        admin.cli().reading(user.password() + "\n").out("user create " + name);
+        awaitLogin(user);
+        return user;
+    }
+
+    /** Brokers apply metadata in order, so one that knows the user also knows the ACLs that came before. */
+    private void awaitLogin(Account user) {
+        for (String broker : brokers.bootstrap().split(",", -1)) {
+            Await.untilAsserted(() -> user.cli(broker).out("topic list"));
+        }
+    }
+
+    @Override
+    public void close() {
+        brokers.close();
+    }
+
+    /** Starts one cluster for all test classes. After each class the brokers' logs must be free of leaks and errors. */
+    static final class Shared implements ParameterResolver, AfterAllCallback {
+        private static final Namespace NAMESPACE = Namespace.create(Shared.class);
+
+        @Override
+        public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+            return parameter.getParameter().getType() == SecuredCluster.class;
+        }
+
+        @Override
+        public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+            return context.getRoot().getStore(NAMESPACE).getOrComputeIfAbsent("cluster", key -> new SecuredCluster());
+        }
+
+        @Override
+        public void afterAll(ExtensionContext context) throws IOException {
+            SecuredCluster started = context.getRoot().getStore(NAMESPACE).get("cluster", SecuredCluster.class);
+            if (started != null) {
+                started.brokers.assertLogsClean();
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.flotilla.itests.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Spark's Kafka sink in a batch, and its source and sink in Structured Streaming. */
+@Tag("full")
+@ExtendWith(SecuredCluster.Shared.class)
+final class SparkTest {
+    @Test
+    void aRestartedQueryContinuesFromItsCheckpoint(SecuredCluster cluster) throws Exception {
+        Account user = cluster.createUser("spark");
+        user.clients().createTopic("spark-in", 3);
+        user.clients().createTopic("spark-out", 3);
+
+        Command job = Program.of(
+                        "spark",
+                        "io.flotilla.programs.SparkCopy",
+                        "-Xmx1g",
+                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                        "--add-opens=java.base/sun.util.calendar=ALL-UNNAMED")
+                .and(user.file().toString())
+                .in(TestDirectory.empty("spark"))
+                .within(Duration.ofMinutes(5));
+
+        assertThat(job.run().orFail().lines()).containsExactly("copied 100", "copied 100");
+        assertThat(Clients.values(user.clients().consumeAll("spark-out")))
+                .containsExactlyInAnyOrder(Clients.numbered("VALUE", 200));
+    }
+}
