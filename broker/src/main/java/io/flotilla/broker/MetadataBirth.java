@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MetadataBirth {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataBirth.class);
-    private static final long RETRY_MS = 100;
+    private static final long FIRST_RETRY_MS = 10;
+    private static final long MAX_RETRY_MS = 100;
     private static final long TIMEOUT_MS = 1_000;
     /** Brokers that live have called and answered by then: they dial at least twice a second. */
     private static final long PATIENCE_MS = 1_000;
@@ -102,12 +103,12 @@ final class MetadataBirth {
                         decide();
                     },
                     PATIENCE_MS);
-            ask();
+            ask(FIRST_RETRY_MS);
         }
         return found;
     }
 
-    private void ask() {
+    private void ask(long retryMs) {
         MetadataBegunRequest request = new MetadataBegunRequest(nodeId);
         for (int voter : voters) {
             if (voter != nodeId) {
@@ -122,10 +123,10 @@ final class MetadataBirth {
         loop.schedule(
                 () -> {
                     if (!found.isDone()) {
-                        ask();
+                        ask(Math.min(2 * retryMs, MAX_RETRY_MS));
                     }
                 },
-                RETRY_MS);
+                retryMs);
     }
 
     private void answered(int voter, boolean valid, boolean begun) {

@@ -265,7 +265,7 @@ public final class RaftGroup {
         entries.tick();
         if (succession.holdsBack()) {
             host.needsTicks(this);
-        } else if (succession.takeTurn()) {
+        } else if (succession.takeTurn() || succession.standsAgain()) {
             campaign();
         } else {
             input(core::tick);

@@ -12,11 +12,15 @@ final class Succession {
     /** How long the other replicas of a fresh group leave the first election to the one that stands. */
     private static final int TICKS_TO_HOLD_BACK = 25;
 
+    /** The replica that stands first asks again in ticks 1, 2 and 4; later its election timer does. */
+    private static final int LAST_EARLY_RETRY_TICK = 4;
+
     private final RaftCore core;
     private final GroupHost host;
     private final GroupId id;
     private final FirstElection first;
     private int heldBackTicks;
+    private int standingTicks;
     private boolean standNext;
 
     Succession(RaftCore core, GroupHost host, GroupId id, FirstElection first) {
@@ -34,6 +38,11 @@ final class Succession {
     /** True if this tick is to pass unused, because another replica of a fresh group goes first. */
     boolean holdsBack() {
         return first == FirstElection.HOLD_BACK && isFresh() && ++heldBackTicks <= TICKS_TO_HOLD_BACK;
+    }
+
+    /** True if this replica is to stand again in this tick: the others may have opened the fresh group only after it asked. */
+    boolean standsAgain() {
+        return standsFirst() && standingTicks < LAST_EARLY_RETRY_TICK && Integer.bitCount(++standingTicks) == 1;
     }
 
     /** Nothing was ever elected or appended here. */

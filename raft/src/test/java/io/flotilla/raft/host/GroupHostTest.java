@@ -22,6 +22,16 @@ class GroupHostTest extends ThreeBrokers {
     }
 
     @Test
+    void thePreferredReplicaAsksAgainSoonWhenTheOthersOpenAFreshGroupLater() {
+        cluster.node(1).open(0);
+        cluster.run();
+        cluster.node(2).open(0);
+        cluster.node(3).open(0);
+        cluster.tick(1);
+        assertThat(cluster.leader(0)).isSameAs(cluster.node(1));
+    }
+
+    @Test
     void theOthersOfAFreshGroupElectALeaderWhenThePreferredOneDoesNotCome() {
         cluster.node(2).open(0);
         cluster.node(3).open(0);

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerRegistrar {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistrar.class);
-    private static final long RETRY_MS = 100;
+    private static final long FIRST_RETRY_MS = 10;
+    private static final long MAX_RETRY_MS = 100;
     /** A predecessor that was killed is noticed well before. */
     private static final int MAX_DUPLICATES = 100;
 
@@ -27,6 +28,7 @@ public final class BrokerRegistrar {
     private final RegisterBrokerRequest request;
     private final CompletableFuture<String> registered = new CompletableFuture<>();
     private List<RegisterBrokerResponse.Broker> brokers = List.of();
+    private long retryMs = FIRST_RETRY_MS;
     private int duplicates;
     private String lastProblem;
 
@@ -83,6 +85,7 @@ public final class BrokerRegistrar {
             lastProblem = problem;
             LOG.info("Broker {} is not registered yet: {}", request.brokerId(), problem);
         }
-        loop.schedule(this::attempt, RETRY_MS);
+        loop.schedule(this::attempt, retryMs);
+        retryMs = Math.min(2 * retryMs, MAX_RETRY_MS);
     }
 }
