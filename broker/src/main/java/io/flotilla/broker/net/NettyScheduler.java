@@ -64,6 +64,8 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         }
         blocking = newPool("flotilla-blocking", blockingThreads);
         syncing = newPool("flotilla-sync", blockingThreads);
+        // A flush round that outlives the closed logs may still ask for helpers; it does their parts itself.
+        syncing.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         LOG.info(
                 "{} event loops on {}, up to {} threads that sync and as many for other disk work",
                 loops,
