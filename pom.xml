@@ -24,6 +24,7 @@
     <module>client</module>
     <module>console</module>
     <module>cli</module>
+    <module>testkit</module>
     <module>sim</module>
     <module>bench</module>
     <module>itests</module>
@@ -94,6 +95,7 @@
       <dependency><groupId>io.flotilla</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>flotilla-testkit</artifactId><version>${project.version}</version><classifier>unshaded</classifier></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>flotilla-testkit</artifactId><classifier>unshaded</classifier><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients-integration-tests</artifactId><version>${kafka.version}</version><classifier>test</classifier><scope>test</scope></dependency>
     <!-- What those tests need; their pom does not list it. -->

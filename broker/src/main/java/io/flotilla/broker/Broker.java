@@ -17,6 +17,7 @@ import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.broker.replica.HandOver;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
+import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
@@ -278,13 +279,18 @@ public final class Broker {
 
     /** Begins to stop in good order, unless that was begun; returns {@link #closed}. The rest is for {@link #shutdown}. */
     public CompletableFuture<Void> stop() {
+        return stop(config.get(BrokerProperties.CONTROLLED_SHUTDOWN));
+    }
+
+    /** @param controlled whether to hand leadership over first */
+    CompletableFuture<Void> stop(boolean controlled) {
         if (stopBegun.compareAndSet(false, true)) {
             loop.execute(() -> {
                 stopping = true;
                 watch.stop();
                 readiness.stop();
                 LOG.info("Broker {} stops", config.nodeId());
-                handOver(deadline()).thenComposeAsync(nothing -> close(), loop).whenComplete((nothing, failure) -> {
+                handOver(controlled).thenComposeAsync(nothing -> close(), loop).whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         LOG.error("Failed to shut down cleanly", failure);
                     }
@@ -319,14 +325,18 @@ public final class Broker {
         return parts.handlers();
     }
 
+    ControllerClient controller() {
+        return parts.controller();
+    }
+
     private long deadline() {
         return environment.clock().nanoTime()
                 + config.get(BrokerProperties.CONTROLLED_SHUTDOWN_TIMEOUT_MS) * 1_000_000L;
     }
 
-    private CompletableFuture<Void> handOver(long deadlineNanos) {
-        return config.get(BrokerProperties.CONTROLLED_SHUTDOWN)
-                ? new HandOver(parts.replicas().all(), loop, environment.clock()).run(deadlineNanos)
+    private CompletableFuture<Void> handOver(boolean controlled) {
+        return controlled
+                ? new HandOver(parts.replicas().all(), loop, environment.clock()).run(deadline())
                 : CompletableFuture.completedFuture(null);
     }
 

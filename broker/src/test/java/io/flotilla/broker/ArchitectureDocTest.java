@@ -26,8 +26,8 @@ class ArchitectureDocTest {
         while (types.find()) {
             named.add(types.group(1));
         }
-        Set<String> known =
-                sourcesIn("wire", "raft", "log", "s3", "broker", "client", "console", "cli", "sim", "itests", "bench");
+        Set<String> known = sourcesIn(
+                "wire", "raft", "log", "s3", "broker", "client", "console", "cli", "testkit", "sim", "itests", "bench");
 
         assertThat(named).hasSizeGreaterThan(20).isSubsetOf(known);
     }

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
         importOptions = {DoNotIncludeTests.class, WallsTest.NoTestJars.class})
 class WallsTest {
     private static final Path ROOT = Path.of("..");
-    private static final List<String> MODULES =
-            List.of("wire", "raft", "log", "s3", "broker", "client", "console", "cli", "sim", "itests", "bench");
+    private static final List<String> MODULES = List.of(
+            "wire", "raft", "log", "s3", "broker", "client", "console", "cli", "testkit", "sim", "itests", "bench");
 
     /** The real adapters of the ports, which are there to ask the operating system. */
     private static final DescribedPredicate<JavaClass> ADAPTERS = resideInAnyPackage(
@@ -84,12 +84,13 @@ class WallsTest {
 
     /**
      * Reading a user's properties and sending stored records without a copy are the two things outside {@code log.fs} that a
-     * broker needs from the file system; the command and the build-time generator are not part of a running broker.
+     * broker needs from the file system; the command, the certificate authority and the build-time generator are not part of a running broker.
      */
     @ArchTest
     static final ArchRule filesAreForTheFileSystemAlone = noClasses()
             .that(not(resideInAnyPackage("io.flotilla.log.fs..", "io.flotilla.cli..", "io.flotilla.wire.schema.."))
                     .and(not(named("io.flotilla.broker.config.PropertyFile")))
+                    .and(not(resideInAPackage("io.flotilla.client.tls")))
                     .and(not(named("io.flotilla.broker.net.FileParts"))))
             .should()
             .dependOnClassesThat(resideInAPackage("java.nio.channels..")

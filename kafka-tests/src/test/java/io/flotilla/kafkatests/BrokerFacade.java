@@ -27,13 +27,13 @@ import scala.jdk.javaapi.OptionConverters;
 final class BrokerFacade {
     private BrokerFacade() {}
 
-    static KafkaBroker of(Node node, FlotillaCluster cluster) {
+    static KafkaBroker of(Node node, ClusterAdapter cluster) {
         return facade(
                 KafkaBroker.class,
                 Map.of(
                         "startup", call -> run(() -> cluster.startBroker(node.id())),
-                        "shutdown", call -> run(node::stop),
-                        "awaitShutdown", call -> run(node::stop),
+                        "shutdown", call -> run(node.machine()::stop),
+                        "awaitShutdown", call -> run(node.machine()::stop),
                         "isShutdown", call -> node.running().isEmpty(),
                         // Kafka's broker stays in SHUTTING_DOWN once it has stopped.
                         "brokerState",

@@ -82,11 +82,11 @@ public final class FlotillaExtension implements TestTemplateInvocationContextPro
     /** One run of a test, with its cluster. */
     private static final class Invocation
             implements TestTemplateInvocationContext, BeforeEachCallback, AfterEachCallback, ParameterResolver {
-        private final FlotillaCluster cluster;
+        private final ClusterAdapter cluster;
         private final boolean sharesCounters;
 
         Invocation(ClusterConfig config, ExtensionContext test) {
-            this.cluster = new FlotillaCluster(
+            this.cluster = new ClusterAdapter(
                     config, READ_FILES.contains(test.getRequiredTestClass().getSimpleName()));
             this.sharesCounters = SHARE_COUNTERS
                     .matcher(test.getRequiredTestMethod().getName())

@@ -1,5 +1,7 @@
 package io.flotilla.kafkatests;
 
+import static io.flotilla.testkit.internal.Port.HOST;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +17,6 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 
 /** Turns the cluster that a test asks for into the properties of each broker. */
 final class NodeProperties {
-    static final String HOST = "127.0.0.1";
-
     /** Names in Kafka's tests that are no broker properties. Kafka ignores them; Flotilla would refuse to start. */
     private static final Set<String> MISTAKES = Set.of(
             "file.delete.delay.ms",
@@ -59,7 +59,6 @@ final class NodeProperties {
                 IntStream.range(0, cluster.numDisksPerBroker())
                         .mapToObj(disk -> root.resolve(id + "-" + disk).toString())
                         .collect(Collectors.joining(",")));
-        properties.put("metrics.listener", HOST + ":0");
         properties.put("num.network.threads", "1");
         // As in Kafka, whose tests expect replicas and leaders to stay where they are.
         properties.put("auto.replica.rebalance.enable", "false");

@@ -1,6 +1,6 @@
 package io.flotilla.cli.local;
 
-import io.flotilla.cli.tls.CertificateAuthority;
+import io.flotilla.client.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-/** Certificates for local clusters and tests, and the keys of the command's own connections. */
+/** The keys of the command's own connections. */
 @NullMarked
 package io.flotilla.cli.tls;
 

@@ -2,13 +2,13 @@ package io.flotilla.itests.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.testkit.FlotillaCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -32,20 +32,14 @@ class DiskFullTest {
     @ValueSource(longs = {1 << 20, 0})
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     void recordsAreRefusedUntilThereIsSpace(long free) throws Exception {
-        try (MemoryCluster cluster = new MemoryCluster(3)) {
-            cluster.start();
-            Clients clients = new Clients(cluster.bootstrap());
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
-                admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 3)))
-                        .all()
-                        .get(30, TimeUnit.SECONDS);
-            }
+        try (FlotillaCluster cluster = start()) {
+            Clients clients = new Clients(cluster.bootstrapServers());
             clients.produce(PARTITION, Clients.numbered("before", BEFORE));
-            cluster.leaveFree(free);
+            cluster.brokerIds().forEach(broker -> cluster.fillDisk(broker, free));
             Await.until("records are refused", () -> !isTaken(cluster, "during"));
             assertThat(values(clients)).startsWith(Clients.numbered("before", BEFORE));
 
-            cluster.leaveFree(1L << 30);
+            cluster.brokerIds().forEach(cluster::freeDisk);
             Await.until("records are taken again", () -> isTaken(cluster, "after"));
             assertThat(values(clients))
                     .startsWith(Clients.numbered("before", BEFORE))
@@ -58,13 +52,11 @@ class DiskFullTest {
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     @Tag("full")
     void whoHasRoomLeadsInPlaceOfWhoHasNone() throws Exception {
-        try (MemoryCluster cluster = new MemoryCluster(3)) {
-            cluster.start();
-            Clients clients = new Clients(cluster.bootstrap());
-            clients.createTopic(PARTITION.topic(), 1);
+        try (FlotillaCluster cluster = start()) {
+            Clients clients = new Clients(cluster.bootstrapServers());
             clients.produce(PARTITION, Clients.numbered("before", BEFORE));
             int first = leader(clients);
-            cluster.leaveFree(first, 1 << 20);
+            cluster.fillDisk(first, 1 << 20);
             Await.until("another broker leads", () -> leader(clients) != first);
             Await.until("records are taken", () -> isTaken(cluster, "during"));
             long balancedAgain = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
@@ -75,14 +67,23 @@ class DiskFullTest {
             }
 
             int second = leader(clients);
-            cluster.leaveFree(second, 1 << 20);
+            cluster.fillDisk(second, 1 << 20);
             Await.until("the last broker leads", () -> leader(clients) == 6 - first - second);
-            cluster.leaveFree(6 - first - second, 1 << 20);
+            cluster.fillDisk(6 - first - second, 1 << 20);
             Await.until("records are refused", () -> !isTaken(cluster, "refused"));
             assertThat(leader(clients)).as("nobody has room").isEqualTo(6 - first - second);
-            cluster.leaveFree(first, 1L << 30);
+            cluster.freeDisk(first);
             Await.until("the preferred broker leads, as it has room", () -> leader(clients) == first);
         }
+    }
+
+    private static FlotillaCluster start() {
+        return FlotillaCluster.builder()
+                .brokers(3)
+                .topic(PARTITION.topic(), 1)
+                .property("auto.leader.rebalance.enable", "true")
+                .property("leader.imbalance.check.interval.seconds", "1")
+                .start();
     }
 
     private static int leader(Clients clients) throws Exception {
@@ -108,9 +109,9 @@ class DiskFullTest {
         }
     }
 
-    private static boolean isTaken(MemoryCluster cluster, String value) throws InterruptedException {
+    private static boolean isTaken(FlotillaCluster cluster, String value) throws InterruptedException {
         Properties properties = new Properties();
-        properties.put("bootstrap.servers", cluster.bootstrap());
+        properties.put("bootstrap.servers", cluster.bootstrapServers());
         properties.put("request.timeout.ms", "1000");
         properties.put("delivery.timeout.ms", "1500");
         properties.put("key.serializer", StringSerializer.class.getName());

@@ -2,6 +2,7 @@ package io.flotilla.itests.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.testkit.FlotillaCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -41,16 +40,14 @@ class PowerLossTest {
     @Test
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void nothingAcknowledgedIsLost() throws Exception {
-        try (MemoryCluster cluster = new MemoryCluster(3)) {
-            cluster.start();
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
-                admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 3)))
-                        .all()
-                        .get(30, TimeUnit.SECONDS);
-            }
+        try (FlotillaCluster cluster = FlotillaCluster.builder()
+                .brokers(3)
+                .topic(TOPIC, PARTITIONS)
+                .property("log.segment.bytes", String.valueOf(1 << 20))
+                .start()) {
             for (int round = 0; round < ROUNDS; round++) {
                 produceUntilDark(cluster);
-                cluster.start();
+                cluster.startAll();
                 checkRecords(cluster);
             }
             assertThat(acknowledged).hasSizeGreaterThan(ROUNDS * 500);
@@ -58,7 +55,7 @@ class PowerLossTest {
     }
 
     /** Produces, and takes the power at a moment when some records are acknowledged and others are on their way. */
-    private void produceUntilDark(MemoryCluster cluster) {
+    private void produceUntilDark(FlotillaCluster cluster) {
         Properties properties = properties(cluster);
         properties.put("acks", "all");
         properties.put("linger.ms", "1");
@@ -80,11 +77,11 @@ class PowerLossTest {
                     }
                 });
             }
-            cluster.losePower(random);
+            cluster.losePower();
         }
     }
 
-    private void checkRecords(MemoryCluster cluster) {
+    private void checkRecords(FlotillaCluster cluster) {
         Properties properties = properties(cluster);
         properties.put("auto.offset.reset", "earliest");
         properties.put("key.deserializer", LongDeserializer.class.getName());
@@ -110,9 +107,9 @@ class PowerLossTest {
         assertThat(found).containsAll(acknowledged);
     }
 
-    private static Properties properties(MemoryCluster cluster) {
+    private static Properties properties(FlotillaCluster cluster) {
         Properties properties = new Properties();
-        properties.put("bootstrap.servers", cluster.bootstrap());
+        properties.put("bootstrap.servers", cluster.bootstrapServers());
         return properties;
     }
 }

@@ -1,7 +1,7 @@
 package io.flotilla.itests.real;
 
-import io.flotilla.cli.tls.CertificateAuthority;
-import io.flotilla.cli.tls.CertificateAuthority.Identity;
+import io.flotilla.client.tls.CertificateAuthority;
+import io.flotilla.client.tls.CertificateAuthority.Identity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.cli.tls.CertificateAuthority.Identity;
+import io.flotilla.client.tls.CertificateAuthority.Identity;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;

@@ -3,17 +3,17 @@ package io.flotilla.kafkatests;
 import static org.apache.kafka.test.TestUtils.waitForCondition;
 
 import io.flotilla.broker.Broker;
-import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.log.fs.JdkFileSystem;
-import io.flotilla.log.fs.memory.MemoryFileSystem;
-import java.nio.file.Path;
+import io.flotilla.testkit.internal.Cluster;
+import io.flotilla.testkit.internal.Disk;
+import io.flotilla.testkit.internal.Machine;
+import io.flotilla.testkit.internal.Port;
+import io.flotilla.testkit.internal.Waits;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,15 +31,15 @@ import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.common.test.api.Type;
 import org.apache.kafka.server.fault.FaultHandlerException;
-import org.apache.kafka.test.TestUtils;
 
 /**
- * Flotilla brokers in this JVM, as the cluster of one of Kafka's tests. It overrides those methods of Kafka's that look into
+ * The test kit's brokers, as the cluster of one of Kafka's tests. It overrides those methods of Kafka's that look into
  * Kafka's broker. A test may call it from several threads.
  */
-final class FlotillaCluster implements ClusterInstance {
+final class ClusterAdapter implements ClusterInstance {
     private static final long WAIT_MS = 60_000;
 
+    private final Cluster cluster = new Cluster();
     private final ClusterConfig config;
     private final boolean realFiles;
     /** By node id; empty until the cluster starts. */
@@ -47,7 +47,7 @@ final class FlotillaCluster implements ClusterInstance {
 
     private volatile boolean stopped;
 
-    FlotillaCluster(ClusterConfig config, boolean realFiles) {
+    ClusterAdapter(ClusterConfig config, boolean realFiles) {
         this.config = config;
         this.realFiles = realFiles;
     }
@@ -60,20 +60,18 @@ final class FlotillaCluster implements ClusterInstance {
         // Loading this helper takes seconds. A test that did so after initTransactions could outlast its transactional
         // id.
         kafka.utils.TestUtils.producerRecordWithExpectedTransactionStatus("unused", 0, "", "", true);
-        List<Integer> voterPorts =
-                Stream.generate(Ports::next).limit(config.numBrokers()).toList();
-        // Kafka's helper deletes the directory when the JVM exits.
-        Path root = realFiles ? TestUtils.tempDirectory().toPath() : Path.of("/data");
+        List<Integer> voterPorts = Stream.generate(() -> cluster.reservePort().number())
+                .limit(config.numBrokers())
+                .toList();
         nodes = IntStream.range(0, voterPorts.size())
                 .mapToObj(id -> {
-                    int port = Ports.next();
+                    int port = cluster.reservePort().number();
+                    Disk disk = realFiles ? Disk.temporary() : Disk.inMemory();
                     return new Node(
-                            BrokerConfig.of(NodeProperties.of(config, id, port, voterPorts, root)),
-                            realFiles ? new JdkFileSystem() : new MemoryFileSystem(),
-                            port);
+                            cluster.add(disk, NodeProperties.of(config, id, port, voterPorts, disk.root())), port);
                 })
                 .toList();
-        nodes.forEach(Node::start);
+        cluster.machines().forEach(Machine::start);
         waitForReadyBrokers();
         if (FeatureVersions.isFixed(config)) {
             FeatureVersions.raise(this);
@@ -89,9 +87,7 @@ final class FlotillaCluster implements ClusterInstance {
     @Override
     public void stop() {
         stopped = true;
-        // All at once: the last ones would wait in vain for a broker to take over their partitions.
-        running().map(Broker::stop).toList().forEach(CompletableFuture::join);
-        nodes.forEach(Node::stop);
+        cluster.close();
     }
 
     @Override
@@ -101,13 +97,13 @@ final class FlotillaCluster implements ClusterInstance {
 
     @Override
     public void shutdownBroker(int brokerId) {
-        nodes.get(brokerId).stop();
+        nodes.get(brokerId).machine().stop();
     }
 
     /** Waits for the broker, as Kafka's does, except while too few run to elect a metadata leader. */
     @Override
     public void startBroker(int brokerId) {
-        nodes.get(brokerId).start();
+        nodes.get(brokerId).machine().start();
         if (2 * running().count() > nodes.size()) {
             waitForReadyBrokers();
         }
@@ -115,14 +111,13 @@ final class FlotillaCluster implements ClusterInstance {
 
     @Override
     public void waitForReadyBrokers() {
-        awaitEvery("is ready", node -> node.running().stream()
-                .allMatch(broker -> broker.ready().isDone()));
+        cluster.awaitReady();
         ensureConsistentMetadata();
     }
 
     @Override
     public void waitTopicCreation(String topic, int partitions) {
-        awaitEvery("knows " + partitions + " partitions of " + topic, node -> node.topic(topic)
+        awaitEvery("know " + partitions + " partitions of " + topic, node -> node.topic(topic)
                 .filter(info -> info.partitions() == partitions)
                 .isPresent());
     }
@@ -131,7 +126,7 @@ final class FlotillaCluster implements ClusterInstance {
     public void waitTopicDeletion(String topic) {
         TopicPartition first = new TopicPartition(topic, 0);
         awaitEvery(
-                "has deleted " + topic,
+                "delete " + topic,
                 node -> node.topic(topic).isEmpty() && node.replica(first).isEmpty() && !node.hasFiles(first));
     }
 
@@ -139,7 +134,7 @@ final class FlotillaCluster implements ClusterInstance {
     public void ensureConsistentMetadata() {
         long newest =
                 running().mapToLong(broker -> broker.image().offset()).max().orElse(-1);
-        awaitEvery("has applied metadata offset " + newest, node -> node.running().stream()
+        awaitEvery("apply metadata offset " + newest, node -> node.running().stream()
                 .allMatch(broker -> broker.image().offset() >= newest));
     }
 
@@ -158,22 +153,13 @@ final class FlotillaCluster implements ClusterInstance {
     }
 
     private void awaitEvery(String what, Predicate<Node> condition) {
-        try {
-            waitForCondition(
-                    () -> nodes.stream()
-                            .filter(node -> node.running().isPresent())
-                            .allMatch(condition),
-                    WAIT_MS,
-                    10,
-                    () -> "every running broker " + what);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("Interrupted before every running broker " + what, e);
-        }
+        Waits.until(
+                () -> "every running broker to " + what,
+                () -> nodes.stream().filter(node -> node.running().isPresent()).allMatch(condition));
     }
 
     private Stream<Broker> running() {
-        return nodes.stream().flatMap(node -> node.running().stream());
+        return cluster.reachable().stream();
     }
 
     @Override
@@ -203,9 +189,7 @@ final class FlotillaCluster implements ClusterInstance {
 
     @Override
     public String bootstrapServers() {
-        return nodes.stream()
-                .map(node -> NodeProperties.HOST + ":" + node.clientPort())
-                .collect(Collectors.joining(","));
+        return nodes.stream().map(node -> Port.HOST + ":" + node.clientPort()).collect(Collectors.joining(","));
     }
 
     @Override

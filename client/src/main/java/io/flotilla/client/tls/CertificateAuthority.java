@@ -1,4 +1,4 @@
-package io.flotilla.cli.tls;
+package io.flotilla.client.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
