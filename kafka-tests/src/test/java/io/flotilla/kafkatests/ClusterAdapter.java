@@ -2,7 +2,6 @@ package io.flotilla.kafkatests;
 
 import static org.apache.kafka.test.TestUtils.waitForCondition;
 
-import io.flotilla.broker.Broker;
 import io.flotilla.testkit.internal.Cluster;
 import io.flotilla.testkit.internal.Disk;
 import io.flotilla.testkit.internal.Machine;
@@ -104,15 +103,12 @@ final class ClusterAdapter implements ClusterInstance {
     @Override
     public void startBroker(int brokerId) {
         nodes.get(brokerId).machine().start();
-        if (2 * running().count() > nodes.size()) {
-            waitForReadyBrokers();
-        }
+        cluster.awaitReady();
     }
 
     @Override
     public void waitForReadyBrokers() {
         cluster.awaitReady();
-        ensureConsistentMetadata();
     }
 
     @Override
@@ -132,10 +128,7 @@ final class ClusterAdapter implements ClusterInstance {
 
     @Override
     public void ensureConsistentMetadata() {
-        long newest =
-                running().mapToLong(broker -> broker.image().offset()).max().orElse(-1);
-        awaitEvery("apply metadata offset " + newest, node -> node.running().stream()
-                .allMatch(broker -> broker.image().offset() >= newest));
+        cluster.awaitMetadata();
     }
 
     @Override
@@ -158,10 +151,6 @@ final class ClusterAdapter implements ClusterInstance {
                 () -> nodes.stream().filter(node -> node.running().isPresent()).allMatch(condition));
     }
 
-    private Stream<Broker> running() {
-        return cluster.reachable().stream();
-    }
-
     @Override
     public ClusterConfig config() {
         return config;
@@ -174,7 +163,7 @@ final class ClusterAdapter implements ClusterInstance {
 
     @Override
     public String clusterId() {
-        return running().findFirst().orElseThrow().image().clusterId();
+        return cluster.reachable().get(0).image().clusterId();
     }
 
     @Override

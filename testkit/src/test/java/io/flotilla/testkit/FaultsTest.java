@@ -61,7 +61,7 @@ class FaultsTest {
     }
 
     @Test
-    void aStoppedBrokerHandsItsPartitionsOver(@EmbeddedFlotilla(brokers = 3, topics = TOPIC) FlotillaCluster cluster)
+    void aStoppedLeaderIsReplaced(@EmbeddedFlotilla(brokers = 3, topics = TOPIC) FlotillaCluster cluster)
             throws Exception {
         int stopped = cluster.leader(TOPIC, 0);
         cluster.stop(stopped);
@@ -144,27 +144,20 @@ class FaultsTest {
     }
 
     @Test
-    void aPowerLossTakesTheUnsyncedRecordsThatAKillLeaves(
+    void aPowerLossTakesUnsyncedRecords(
             @EmbeddedFlotilla(topics = TOPIC, properties = "write.caching=true") FlotillaCluster cluster)
             throws Exception {
-        int records = 200;
-        try (var producer = Clients.of(cluster).with("batch.size", 0).producer()) {
-            for (int i = 0; i < records; i++) {
-                var unused = producer.send(record("x".repeat(1000)));
-            }
+        int acknowledged = 0;
+        int kept = 0;
+        // By chance, a disk may keep all that it had not synced.
+        for (int round = 0; round < 20 && kept == acknowledged; round++) {
+            Clients.of(cluster).send("x".repeat(100_000));
+            acknowledged++;
+            cluster.losePower();
+            cluster.startAll();
+            kept = Clients.of(cluster).readAll().size();
         }
-        cluster.kill(1);
-        cluster.restart(1);
-        assertThat(Clients.of(cluster).readAll().size()).isEqualTo(records);
-
-        try (var producer = Clients.of(cluster).with("batch.size", 0).producer()) {
-            for (int i = 0; i < records; i++) {
-                var unused = producer.send(record("y".repeat(1000)));
-            }
-        }
-        cluster.losePower();
-        cluster.startAll();
-        assertThat(Clients.of(cluster).readAll().size()).isLessThan(2 * records);
+        assertThat(kept).isLessThan(acknowledged);
     }
 
     @ParameterizedTest

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.testkit.internal.Waits;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -175,7 +175,7 @@ class FlotillaClusterTest {
     }
 
     @Test
-    void aWrongDescriptionSaysWhatIsAllowedAndLeavesNothingRunning() {
+    void aWrongDescriptionSaysWhatIsAllowedAndLeavesNothingRunning() throws Exception {
         Set<Thread> before = threads();
 
         assertRefused(FlotillaCluster.builder().property("num.partition", "3"), "num.partitions");
@@ -219,17 +219,20 @@ class FlotillaClusterTest {
         return addresses;
     }
 
+    /** Leaves out the JVM's own threads, which are in other groups. */
     private static Set<Thread> threads() {
-        return Thread.getAllStackTraces().keySet();
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> Thread.currentThread().getThreadGroup().equals(thread.getThreadGroup()))
+                .collect(Collectors.toSet());
     }
 
-    /** Netty's one shared helper thread ends a second after its last task. */
-    private static void awaitNoThreadBut(Set<Thread> before) {
-        Waits.until(
-                () -> "the end of "
-                        + threads().stream()
-                                .filter(thread -> !before.contains(thread))
-                                .toList(),
-                () -> before.containsAll(threads()));
+    /** Netty's one shared helper thread ends a second after its last task. An idle pool that was left open would take 30 seconds. */
+    private static void awaitNoThreadBut(Set<Thread> before) throws InterruptedException {
+        for (Thread thread : threads()) {
+            if (!before.contains(thread)) {
+                thread.join(10_000);
+                assertThat(thread.isAlive()).as("%s runs", thread).isFalse();
+            }
+        }
     }
 }

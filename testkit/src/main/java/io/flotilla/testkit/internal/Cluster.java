@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The machines of one test. Owns their ports and disks. Every broker votes on the metadata. Thread-safe once the machines are added. */
 public final class Cluster implements AutoCloseable {
@@ -52,8 +53,26 @@ public final class Cluster implements AutoCloseable {
     public void awaitReady() {
         Waits.until(
                 () -> "the brokers to be ready: " + problems(),
-                () -> 2 * reachable().size() <= machines.size()
-                        || machines.stream().allMatch(Cluster::isReadyOrUnreachable));
+                () -> !hasMajority() || machines.stream().allMatch(Cluster::isReadyOrUnreachable));
+        // The last registration raises the feature levels, which a broker that was ready earlier may not know yet.
+        awaitMetadata();
+    }
+
+    /** Waits until every ready, reachable broker has applied the newest metadata that any of them has now. */
+    public void awaitMetadata() {
+        long newest = ready().mapToLong(broker -> broker.image().offset()).max().orElse(-1);
+        Waits.until(
+                () -> "all brokers to apply metadata offset " + newest,
+                () -> !hasMajority()
+                        || ready().allMatch(broker -> broker.image().offset() >= newest));
+    }
+
+    private Stream<Broker> ready() {
+        return reachable().stream().filter(broker -> broker.ready().isDone());
+    }
+
+    private boolean hasMajority() {
+        return 2 * reachable().size() > machines.size();
     }
 
     private static boolean isReadyOrUnreachable(Machine machine) {
