@@ -43,6 +43,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.security.audit.AuditLog;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.message.ApiMessage;
 import java.io.IOException;
 import java.util.List;
@@ -100,12 +101,23 @@ final class BrokerParts {
             directories.opened().forEach(directory -> {
                 directory.setRecheckMs(config.get(StorageProperties.RECHECK_INTERVAL_MS));
                 directory.setRedoBytes(config.get(StorageProperties.REDO_BYTES));
+                directory.setMaxOpenSegments(maxOpenSegments(config, directory));
             });
             return new BrokerParts(config, environment, metrics, rules, directories);
         } catch (RuntimeException e) {
             directories.close();
             throw e;
         }
+    }
+
+    /** By default half of the descriptors stay free for connections and readers. */
+    private static int maxOpenSegments(BrokerConfig config, LogDirectory directory) {
+        Integer configured = config.get(StorageProperties.MAX_OPEN_SEGMENTS);
+        if (configured != null) {
+            return configured;
+        }
+        long share = directory.files().maxOpenFiles() / 2 / config.logDirs().size();
+        return (int) Math.max(1, Math.min(share, Integer.MAX_VALUE));
     }
 
     private BrokerParts(

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class InSyncComponent implements Component {
     private static final long POLL_MS = 20;
+
+    /** A check takes time from the replicas that it waits for, so the pause after it grows with their number. */
+    private static final int REPLICAS_PER_PAUSE_MS = 10;
+
     private static final int MAX_NAMES = 5;
 
     private final BrokerParts parts;
@@ -31,7 +35,7 @@ final class InSyncComponent implements Component {
                 parts.leaders(),
                 parts.view(),
                 parts.environment().clock());
-        this.poll = PeriodicTask.everyAsync(parts.metadataLoop(), POLL_MS, this::check);
+        this.poll = PeriodicTask.adaptive(parts.metadataLoop(), POLL_MS, this::check);
     }
 
     @Override
@@ -49,14 +53,15 @@ final class InSyncComponent implements Component {
         poll.start(0);
     }
 
-    private CompletionStage<?> check() {
+    private CompletionStage<Long> check() {
         if (!parts.replicas().allOpened()) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(POLL_MS);
         }
-        return catchUp.behind().thenAcceptAsync(this::conclude, parts.metadataLoop());
+        return catchUp.behind().thenApplyAsync(this::conclude, parts.metadataLoop());
     }
 
-    private void conclude(List<String> behind) {
+    /** Returns the milliseconds until the next check. */
+    private long conclude(List<String> behind) {
         if (!behind.isEmpty()) {
             problem = "replicas are not in sync yet: "
                     + String.join(", ", behind.subList(0, Math.min(behind.size(), MAX_NAMES)))
@@ -65,6 +70,7 @@ final class InSyncComponent implements Component {
             problem = null;
             poll.stop();
         }
+        return POLL_MS + behind.size() / REPLICAS_PER_PAUSE_MS;
     }
 
     @Override

@@ -47,6 +47,19 @@ final class CheckedRanges {
         lastSegment = -1;
     }
 
+    /** Whether ticks may be left out for so many milliseconds. What would expire meanwhile expires now. */
+    boolean mayRest(long nowMs, long restMs) {
+        long lasting = lastingMs.getAsLong();
+        if (lasting < restMs) {
+            return lasting == 0;
+        }
+        if (Math.abs(nowMs - expiredMs) > lasting - restMs) {
+            expiredMs = nowMs;
+            clear();
+        }
+        return true;
+    }
+
     /** To be called every few seconds. Nothing is known for longer because the clock was set back. */
     void tick(long nowMs) {
         if (Math.abs(nowMs - expiredMs) >= lastingMs.getAsLong()) {

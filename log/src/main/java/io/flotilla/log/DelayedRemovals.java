@@ -16,7 +16,7 @@ final class DelayedRemovals implements Executor {
     private final Executor blocking;
     private final Queue<Runnable> asked = new ConcurrentLinkedQueue<>();
     /** In the order in which they are due. Touched by the log's loop only. */
-    private final Deque<Removal> waiting = new ArrayDeque<>();
+    private final Deque<Removal> waiting = new ArrayDeque<>(0);
 
     private volatile long delayMs;
 
@@ -39,6 +39,11 @@ final class DelayedRemovals implements Executor {
         } else {
             asked.add(removal);
         }
+    }
+
+    /** Whether no removal waits. */
+    boolean isEmpty() {
+        return waiting.isEmpty() && asked.isEmpty();
     }
 
     /**

@@ -78,6 +78,11 @@ final class LogReads {
         checked.tick(nowMs);
     }
 
+    /** See {@link CheckedRanges#mayRest}. */
+    boolean mayRest(long nowMs, long restMs) {
+        return checked.mayRest(nowMs, restMs);
+    }
+
     /** After a truncation, or when files were replaced or swapped, positions may mean something else. */
     private void keepUp() {
         if (generation != log.generation() || swaps != log.compaction().swaps()) {

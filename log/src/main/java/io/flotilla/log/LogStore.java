@@ -6,6 +6,7 @@ import io.flotilla.log.fs.PatchedFiles;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.write.LogWriter;
+import io.flotilla.log.write.OpenSegments;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +21,7 @@ import java.util.function.LongSupplier;
  * @param recheckMs how long what was written or checked may be sent to consumers without being checked again, in milliseconds
  * @param cachedBytes bytes that all logs of the directory hold in memory
  * @param removals removes what a snapshot has replaced
+ * @param onCommitMark told when a log's commit mark changes, once for each {@link PartitionLog#watchCommitMark}
  * @param onClosed told when a log is closed
  */
 public record LogStore(
@@ -27,6 +29,7 @@ public record LogStore(
         PatchedFiles patched,
         LogFiles files,
         Flusher flusher,
+        OpenSegments openSegments,
         Executor blocking,
         Executor reads,
         LongSupplier recheckMs,
@@ -34,6 +37,7 @@ public record LogStore(
         AtomicLong cachedBytes,
         LogRules rules,
         PacedRemovals removals,
+        Consumer<PartitionLog> onCommitMark,
         Consumer<PartitionLog> onClosed) {
 
     /** Past this all logs of the directory keep in memory only what they must, in bytes. */
@@ -44,7 +48,7 @@ public record LogStore(
     }
 
     LogWriter writer(GroupId id, Executor loop, LogWriter.Progress progress) {
-        return new LogWriter(id, files, flusher, loop, progress);
+        return new LogWriter(id, files, flusher, openSegments, loop, progress);
     }
 
     void closed(PartitionLog log) {

@@ -37,6 +37,9 @@ public final class PartitionLog extends LogView {
     private final PendingSnapshots snapshots;
     private final AtomicLong commitMark = new AtomicLong();
 
+    /** The directory waits to hear of the next change of the commit mark. */
+    private volatile boolean commitMarkWatched;
+
     private LogListener listener;
     private volatile LogWriter writer;
     private LogRepairs repairs;
@@ -262,6 +265,22 @@ public final class PartitionLog extends LogView {
         appendedSinceTick = false;
     }
 
+    /**
+     * Whether {@link #tick} has nothing to do for so long, unless the log changes. To be called after a tick.
+     *
+     * @param restMs in milliseconds from now
+     */
+    public boolean mayRest(long nowMs, long restMs) {
+        return !isUsable()
+                || tail.isEmpty()
+                        && writer.queuedBytes() == 0
+                        && removals.isEmpty()
+                        && !state().isActiveOlderThan(config.segmentMs(), nowMs + restMs)
+                        && !state().producers()
+                                .mayExpire(nowMs + restMs, config.producerIdExpirationMs(), config.maxProducerIds())
+                        && reads().mayRest(nowMs, restMs);
+    }
+
     /** Other settings from now on. */
     public void reconfigure(LogConfig newConfig) {
         setCaching(newConfig.writeCaching(), config.writeCaching());
@@ -277,7 +296,7 @@ public final class PartitionLog extends LogView {
     }
 
     /**
-     * Writes out everything, and a snapshot, so that the next open need not read the log. The log must not be used
+     * Writes out everything, and a snapshot if that spares the next open from reading records. The log must not be used
      * afterwards, except to call this again.
      *
      * @return completes on the loop when the files are closed, also after a failure of the directory
@@ -291,15 +310,23 @@ public final class PartitionLog extends LogView {
             finishClose();
             return closed;
         }
+        if (state().isIdleSinceSnapshot() && snapshots.isEmpty() && commitMark() == state().committedIndex()) {
+            writer.steps().close();
+        } else {
+            closeWithSnapshot();
+        }
+        writer.steps().finish(this::finishClose);
+        writer.kick();
+        return closed;
+    }
+
+    private void closeWithSnapshot() {
         // A snapshot stands for committed entries only; the files keep the others, and the next open reads those.
         if (state().committedIndex() < lastIndex()) {
             state().truncateFrom(state().committedIndex() + 1, state().committedIndex() + 1);
         }
         writer.steps().close(state().active());
         snapshots.writeLast(state(), writer);
-        writer.steps().finish(this::finishClose);
-        writer.kick();
-        return closed;
     }
 
     /**
@@ -396,6 +423,16 @@ public final class PartitionLog extends LogView {
         return commitMark.get();
     }
 
+    /** Has the directory told of the next change of the {@link #commitMark}, which the caller reads afterwards; any thread. */
+    public void watchCommitMark() {
+        commitMarkWatched = true;
+    }
+
+    /** Whether the log has stopped, or was discarded, without writing everything out. */
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
     /** The directory failed; any thread. */
     public void fence(LogFailure cause) {
         LogWriter started = writer;
@@ -419,7 +456,14 @@ public final class PartitionLog extends LogView {
         long wanted = store.isCacheFull() ? 0 : config.cacheBytes();
         tail.trim(disk().durableIndex(), state().committedIndex(), wanted);
         state().dropIndexes(disk().syncedIndex());
-        commitMark.lazySet(Math.min(state().committedIndex(), disk().syncedIndex()));
+        long mark = Math.min(state().committedIndex(), disk().syncedIndex());
+        if (mark != commitMark.get()) {
+            commitMark.set(mark);
+            if (commitMarkWatched) {
+                commitMarkWatched = false;
+                store.onCommitMark().accept(this);
+            }
+        }
     }
 
     /** What the background reports, on the loop. */

@@ -19,7 +19,7 @@ final class PendingSnapshots {
     /** @param listedIndex index of the last entry of the segments that are closed in it */
     private record Pending(long index, long listedIndex, byte[] bytes, List<Long> dropped) {}
 
-    private final Deque<Pending> queue = new ArrayDeque<>();
+    private final Deque<Pending> queue = new ArrayDeque<>(0);
     private final Executor remover;
     private final LogRules rules;
     private long listedIndex;

@@ -1,13 +1,12 @@
 package io.flotilla.log;
 
-import java.util.Arrays;
-
 /**
  * Where the last reads of a log's files ended: whoever goes on there need not look the position up, and is about to read what
  * comes next. Touched by the log's loop only.
  */
 final class SequentialReads {
     private static final int MOST_PLACES = 32;
+    private static final Place[] NONE = {};
 
     /** Where a read ended. */
     static final class Place {
@@ -37,7 +36,9 @@ final class SequentialReads {
         }
     }
 
-    private final Place[] places = new Place[MOST_PLACES];
+    /** Empty until the first read: most logs are never read from their files. */
+    private Place[] places = NONE;
+
     private int oldest;
 
     /** The place where an offset is next, or null. */
@@ -69,6 +70,9 @@ final class SequentialReads {
         place.segment = segment;
         place.position = position;
         place.cold = cold;
+        if (places == NONE) {
+            places = new Place[MOST_PLACES];
+        }
         places[oldest] = place;
         oldest = (oldest + 1) % MOST_PLACES;
         return place;
@@ -76,7 +80,7 @@ final class SequentialReads {
 
     /** Forgets all places: positions may mean something else now. */
     void clear() {
-        Arrays.fill(places, null);
+        places = NONE;
         oldest = 0;
     }
 }

@@ -27,6 +27,7 @@ final class SimCluster {
     private static final String SECOND_DIRECTORY = "/data2";
 
     private final boolean twoDirectories;
+    private final int maxOpenSegments;
     private final boolean holdsLevels;
     private final boolean hasAcls;
     /** 0 for a cluster that writes no metadata snapshots. */
@@ -49,6 +50,8 @@ final class SimCluster {
         twoDirectories = random.nextBoolean();
         // From none to one that is never full.
         long redoBytes = random.nextInt(4) == 0 ? 0 : 4096L << 2 * random.nextInt(5);
+        // So few that nearly every append closes another file, or the default.
+        maxOpenSegments = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : 0;
         holdsLevels = random.nextInt(3) == 0;
         snapshotIntervalMs = random.nextInt(5) == 0 ? 0 : 1 << 2 * random.nextInt(6);
         // Some of the clusters that write snapshots. No wrong variant concerns ACLs.
@@ -94,6 +97,9 @@ final class SimCluster {
         // A simulated disk shows at once what it has changed; a real one only what its system does not hold in memory.
         properties.put("log.recheck.interval.ms", "0");
         properties.put("log.redo.journal.bytes", String.valueOf(redoBytes));
+        if (maxOpenSegments > 0) {
+            properties.put("log.max.open.segments", String.valueOf(maxOpenSegments));
+        }
         properties.put("log.index.interval.bytes", "1024");
         properties.put("log.retention.check.interval.ms", "1000");
         properties.put("log.scrub.interval.ms", "2000");

@@ -95,17 +95,23 @@ public final class DiskRelief {
     /** Also those that have been elected and can commit nothing: for that they may need the disk that hangs. */
     private Map<Replica, TopicInfo> needy() {
         Map<Replica, TopicInfo> found = new LinkedHashMap<>();
+        if (replicas.directories().opened().stream().noneMatch(DiskRelief::needsRelief)) {
+            return found;
+        }
         for (Replica replica : replicas.all()) {
             TopicInfo topic = metadata.image().topic(replica.id().topicId());
-            LogDirectory directory = replica.directory();
             if (topic != null
                     && found.size() < MOST_PARTITIONS
                     && replica.leaderId() == nodeId
-                    && (directory.isShortOfSpace() || directory.isHanging())) {
+                    && needsRelief(replica.directory())) {
                 found.put(replica, topic);
             }
         }
         return found;
+    }
+
+    private static boolean needsRelief(LogDirectory directory) {
+        return directory.isShortOfSpace() || directory.isHanging();
     }
 
     private static void relieve(Replica replica, Map<Integer, Set<String>> roomy) {

@@ -143,8 +143,9 @@ public final class BrokerProperties {
 
     public static final Property<Integer> MAX_PARTITIONS = Property.integer("cluster.max.partitions")
             .range(1, 1_000_000)
-            .byDefault("20000")
-            .doc("Partitions that the cluster will hold in all; creating more is refused.");
+            .doc(
+                    "Partitions that the cluster will hold in all; creating more is refused. Unset: one for each 20 KiB of the metadata"
+                            + " leader's heap, and at least 20000. That assumes a replica of each partition on each broker, so larger clusters can set more.");
 
     public static final Property<Integer> MAX_DESCRIBED_PARTITIONS = Property.integer(
                     "max.request.partition.size.limit")
@@ -401,6 +402,7 @@ public final class BrokerProperties {
                             StorageProperties.SCRUB_BYTES_PER_SECOND,
                             StorageProperties.RECHECK_INTERVAL_MS,
                             StorageProperties.REDO_BYTES,
+                            StorageProperties.MAX_OPEN_SEGMENTS,
                             StorageProperties.MIN_FREE_BYTES)),
             new Section(
                     "Metadata snapshots",

@@ -33,6 +33,13 @@ public final class StorageProperties {
                             + " there, with an error that makes producers try again. Reads, deletions and administration go on, and so"
                             + " does everything once there is space again.");
 
+    public static final Property<Integer> MAX_OPEN_SEGMENTS = Property.integer("log.max.open.segments")
+            .range(1, Integer.MAX_VALUE)
+            .doc(
+                    "Most segment files that each log directory keeps open for appends; beyond it, an append costs a sync of its own."
+                            + " Unset: half of the process's limit of open files, shared among the directories. Idle files close"
+                            + " sooner: see [Open files](storage.md#open-files).");
+
     public static final Property<Long> REDO_BYTES = Property.longInteger("log.redo.journal.bytes")
             .range(0, Long.MAX_VALUE)
             .byDefault("67108864")

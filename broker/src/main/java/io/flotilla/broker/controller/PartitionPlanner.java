@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 
 /** Decides where the new partitions of one request go, and whether there may be so many. */
 final class PartitionPlanner {
@@ -16,6 +17,12 @@ final class PartitionPlanner {
     /** As many as {@code default.replication.factor} can be. */
     static final int MAX_REPLICAS = 15;
 
+    /** Twice what an idle replica takes. The rest is for indexes, producers, groups and requests. */
+    private static final int HEAP_BYTES_PER_PARTITION = 20 << 10;
+
+    private static final int MIN_CLUSTER_LIMIT = 20_000;
+    private static final int MAX_CLUSTER_LIMIT = 1_000_000;
+
     private final MetadataState state;
     private final int maxInCluster;
     private final Placement placement;
@@ -23,7 +30,8 @@ final class PartitionPlanner {
 
     PartitionPlanner(MetadataState state, BrokerConfig config, Liveness liveness) {
         this.state = state;
-        this.maxInCluster = config.get(BrokerProperties.MAX_PARTITIONS);
+        this.maxInCluster = Objects.requireNonNullElseGet(
+                config.get(BrokerProperties.MAX_PARTITIONS), PartitionPlanner::maxForHeap);
         this.placement = new Placement(
                 state.brokers.values().stream()
                         .filter(broker -> !state.balance.isLeaving(broker.id()))
@@ -31,6 +39,11 @@ final class PartitionPlanner {
                 liveness::isAlive,
                 state.replicaCounts);
         state.balance.states().keySet().forEach(placement::avoidAsLeader);
+    }
+
+    private static int maxForHeap() {
+        long fitting = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARTITION;
+        return (int) Math.max(MIN_CLUSTER_LIMIT, Math.min(fitting, MAX_CLUSTER_LIMIT));
     }
 
     /** The number of brokers that can take new replicas. */

@@ -265,9 +265,14 @@ public final class FoundLogs {
     private record Copy(LogDirectory directory, boolean forgetful, UUID origin) {}
 
     private void keepOneCopy(LogId log) {
-        List<Copy> copies = directories
+        List<LogDirectory> holders = directories
                 .working()
                 .filter(directory -> directory.contains(log))
+                .toList();
+        if (holders.size() < 2) {
+            return;
+        }
+        List<Copy> copies = holders.stream()
                 .map(directory -> look(directory, log))
                 .filter(Objects::nonNull)
                 .toList();

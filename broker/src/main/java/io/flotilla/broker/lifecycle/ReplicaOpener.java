@@ -170,8 +170,8 @@ public final class ReplicaOpener {
 
     private OpenResult openLog(LogId logId, LogDirectory directory, JoiningTerms terms, TopicConfig config) {
         try {
-            Losses losses = terms.losses(directory.isShared(logId));
             boolean isMetadata = logId.equals(LogDirectories.METADATA);
+            Losses losses = terms.losses(isMetadata && directory.isShared(logId));
             if (isMetadata && losses == Losses.ACCEPTED && directory.contains(logId)) {
                 directory.setAside(logId, "the cluster metadata is re-created");
             }

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,9 @@ final class ReplicaSlots {
 
     /** Replicas on their way out, by directory: another topic of the same name waits for its place. */
     private final Map<String, CompletableFuture<Void>> removals = new LinkedHashMap<>();
+
+    /** The last replica that {@link #allOpened} found opening, or null. Until it opens, polls need not look at the others. */
+    private PartitionId awaited;
 
     ReplicaSlots(EventLoop loop, Scheduler scheduler) {
         this.loop = loop;
@@ -71,6 +75,23 @@ final class ReplicaSlots {
     /** All slots as they are now; they may be changed meanwhile. */
     List<Map.Entry<PartitionId, Slot>> all() {
         return List.copyOf(slots.entrySet());
+    }
+
+    /** Whether each replica is open, has failed to open, or is excused. */
+    boolean allOpened(Predicate<PartitionId> isExcused) {
+        if (awaited == null || !isOpening(slots.get(awaited)) || isExcused.test(awaited)) {
+            awaited = null;
+            slots.forEach((id, slot) -> {
+                if (isOpening(slot) && !isExcused.test(id)) {
+                    awaited = id;
+                }
+            });
+        }
+        return awaited == null;
+    }
+
+    private static boolean isOpening(Slot slot) {
+        return slot != null && !slot.opened().isDone();
     }
 
     /** Completes once nothing of another topic's is in the way of this log. */

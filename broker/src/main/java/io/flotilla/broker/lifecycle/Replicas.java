@@ -23,6 +23,7 @@ import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -190,9 +191,11 @@ public final class Replicas {
         }
         applied = image;
         beginning = Beginning.of(nodeId, image, deletedUntil);
+        List<Runnable> spares = new ArrayList<>();
         for (TopicInfo topic : image.topics()) {
-            apply(new Wanted(topic, configs.apply(topic, image)));
+            apply(new Wanted(topic, configs.apply(topic, image)), spares);
         }
+        spares.forEach(Runnable::run);
         obstacles.removeIf(id -> !slots.contains(id) && !isWanted(id));
     }
 
@@ -203,7 +206,8 @@ public final class Replicas {
                 && directories.working().findAny().isPresent();
     }
 
-    private void apply(Wanted now) {
+    /** @param spares collects the openings that may wait, so that partitions get their majorities, and leaders, first */
+    private void apply(Wanted now, List<Runnable> spares) {
         TopicInfo topic = now.topic();
         boolean isChanged = wanted.put(now);
         for (int partition = 0; partition < topic.partitions(); partition++) {
@@ -216,10 +220,19 @@ public final class Replicas {
                 if (isChanged) {
                     pass(now, id, replica);
                 }
-            } else if (!slots.contains(id)) {
+            } else if (slots.contains(id)) {
+                continue;
+            } else if (isSpare(now.assignment(id))) {
+                spares.add(() -> open(now, id));
+            } else {
                 open(now, id);
             }
         }
+    }
+
+    /** Whether the replicas listed before this broker's are a majority. */
+    private boolean isSpare(Assignment assignment) {
+        return assignment.replicas().indexOf(nodeId) > assignment.replicas().size() / 2;
     }
 
     private void open(Wanted now, PartitionId id) {
@@ -445,8 +458,7 @@ public final class Replicas {
 
     /** Whether every replica wanted so far is open, or known to be damaged; on the loop. */
     public boolean allOpened() {
-        return slots.all().stream()
-                .allMatch(slot -> slot.getValue().opened().isDone() || obstacles.contains(slot.getKey()));
+        return slots.allOpened(obstacles::contains);
     }
 
     /** Closes all replicas and completes once their logs are closed. On the loop. */

@@ -38,6 +38,10 @@ final class ProducerLimit {
         return Runtime.getRuntime().maxMemory() / HEAP_SHARE / PRODUCER_BYTES;
     }
 
+    boolean isExceededBy(long producers) {
+        return producers > most;
+    }
+
     /** Has these logs forget producers as long as they remember too many. */
     void enforce(List<PartitionLog> logs, long nowMs) {
         long before = known(logs);

@@ -65,10 +65,23 @@ final class RecordDeletion {
     }
 
     private void rollExpired(long retentionMs, long retentionBytes, long nowMs) {
-        long ageMs = retentionBytes == 0 ? 0 : retentionMs;
+        long ageMs = maxAgeMs(retentionMs, retentionBytes);
         if (ageMs != Retention.UNLIMITED) {
             log.retention().rollIfOlderThan(ageMs, nowMs);
         }
+    }
+
+    /** Whether {@link #rollExpired} closes the active segment by this time, tiered storage aside. */
+    boolean rollsBy(long timeMs) {
+        TopicConfig config = replica.config();
+        long ageMs = maxAgeMs(config.retentionMs(), config.retentionBytes());
+        return config.delete()
+                && ageMs != Retention.UNLIMITED
+                && log.retention().isActiveOlderThan(ageMs, timeMs);
+    }
+
+    private static long maxAgeMs(long retentionMs, long retentionBytes) {
+        return retentionBytes == 0 ? 0 : retentionMs;
     }
 
     /** Moves the log start and the local start as far as the topic's retention allows, if this replica leads. */

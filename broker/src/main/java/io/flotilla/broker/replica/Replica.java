@@ -71,6 +71,7 @@ public final class Replica extends ReplicaView {
     private RaftGroup group;
     private ReplicaStorage storage;
     private Role role = Role.FOLLOWER;
+    private boolean resting;
 
     private volatile Consumer<String> beginAnew = why -> {};
     private volatile Consumer<LogFailure> failedAlone = why -> {};
@@ -128,6 +129,7 @@ public final class Replica extends ReplicaView {
     @Override
     public void configure(TopicConfig changed) {
         super.configure(changed);
+        wake();
         if (group != null) {
             configureDurability();
         }
@@ -351,11 +353,28 @@ public final class Replica extends ReplicaView {
         deletion.enforceRetention();
     }
 
-    /** Runs the log's periodic work; called every few seconds. */
-    void tick(long nowMs) {
+    /**
+     * Runs the log's periodic work; called every few seconds.
+     *
+     * @return true if nothing is due for {@code restMs}: the replica then rests, and tells {@link ReplicaUpkeep} when it changes
+     */
+    boolean tick(long nowMs, long restMs) {
         log.tick(nowMs);
         sizeBytes = log.sizeInBytes();
         deletion.rollExpired(nowMs);
+        // Compaction and tiered storage change a log in the background.
+        resting = !config.compact()
+                && !config.tiering().uploads()
+                && !deletion.rollsBy(nowMs + restMs)
+                && log.mayRest(nowMs, restMs);
+        return resting;
+    }
+
+    private void wake() {
+        if (resting) {
+            resting = false;
+            shard.upkeep().wake(this);
+        }
     }
 
     /** Ends waits that have taken too long; false when nobody waits any more. */
@@ -480,6 +499,7 @@ public final class Replica extends ReplicaView {
     }
 
     private void publishPositions() {
+        wake();
         highWatermark = log.offsetAfter(log.committedIndex());
         lastStableOffset = rules.lastStableOffset(log.lastStableOffset(), highWatermark);
         logStartOffset = log.logStartOffset();
@@ -594,6 +614,7 @@ public final class Replica extends ReplicaView {
     private final class DiskEvents implements LogListener {
         @Override
         public void durable(long lastIndex, int lastTerm) {
+            wake();
             forcedSyncs.written();
             storage.durable(lastIndex);
             group.appended(lastIndex);

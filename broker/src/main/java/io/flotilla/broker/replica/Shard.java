@@ -5,7 +5,6 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.remote.RemoteReads;
-import io.flotilla.log.PartitionLog;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerTransport;
@@ -34,8 +33,6 @@ public final class Shard {
     /** How long entries that no commit waits for wait for more to go with them. */
     private static final int GATHER_MS = 5;
 
-    private static final long LOG_UPKEEP_NANOS = 5_000_000_000L;
-
     private final EventLoop loop;
     private final Clock clock;
     private final ByteBufAllocator allocator;
@@ -45,8 +42,7 @@ public final class Shard {
     private final LeaderSink leaders;
     private final LogThrottle logThrottle;
     private final ElectionLog electionLog = new ElectionLog();
-    private final ProducerLimit producerLimit;
-    private final Set<Replica> replicas = new LinkedHashSet<>();
+    private final ReplicaUpkeep upkeep;
     private final Set<Replica> waited = new LinkedHashSet<>();
     private EventLoop.Timer timer;
     private long ticks;
@@ -90,7 +86,7 @@ public final class Shard {
         this.remoteReads = remoteReads;
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
-        this.producerLimit = new ProducerLimit(mostProducers, logThrottle);
+        this.upkeep = new ReplicaUpkeep(new ProducerLimit(mostProducers, logThrottle));
         this.host =
                 new GroupHost(nodeId, new Outbox(transport, loop, allocator, lost), loop, allocator, clock::nanoTime);
     }
@@ -145,16 +141,20 @@ public final class Shard {
         return electionLog;
     }
 
+    ReplicaUpkeep upkeep() {
+        return upkeep;
+    }
+
     public GroupHost host() {
         return host;
     }
 
     public void add(Replica replica) {
-        replicas.add(replica);
+        upkeep.add(replica);
     }
 
     void remove(Replica replica) {
-        replicas.remove(replica);
+        upkeep.remove(replica);
         waited.remove(replica);
     }
 
@@ -210,12 +210,9 @@ public final class Shard {
                 }
             });
         }
-        if (now - lastLogUpkeep >= LOG_UPKEEP_NANOS) {
+        if (now - lastLogUpkeep >= ReplicaUpkeep.PASS_NANOS) {
             lastLogUpkeep = now;
-            long millis = clock.millis();
-            List<PartitionLog> logs = replicas.stream().map(Replica::log).toList();
-            replicas.forEach(replica -> replica.tick(millis));
-            producerLimit.enforce(logs, millis);
+            upkeep.pass(now, clock.millis());
             electionLog.summarize();
         }
     }

@@ -69,6 +69,15 @@ class RetentionTest {
     }
 
     @Test
+    void aPartitionThatWasIdleRollsInTime() {
+        cluster.createTopic("quiet", 1, Map.of("segment.ms", "10000"));
+        cluster.loop.advance(20_000);
+        cluster.produce("quiet", leader, Batches.at(cluster.loop.millis(), "x"));
+        cluster.loop.advance(17_000);
+        assertStart("quiet", 0, 2);
+    }
+
+    @Test
     void segmentsBeyondTheSizeGoOldestFirst() {
         fill("small", Map.of("retention.bytes", ONE_SEGMENT));
         enforce();

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,13 +28,15 @@ final class DirectoryRedo {
     private final FileSystem files;
     private final Path path;
     private final Flusher flusher;
+    private final Executor syncing;
     private volatile long bytes = RedoJournal.DEFAULT_BYTES;
     private long newestLap = RedoLap.NONE;
 
-    DirectoryRedo(FileSystem files, Path path, Flusher flusher) {
+    DirectoryRedo(FileSystem files, Path path, Flusher flusher, Executor syncing) {
         this.files = files;
         this.path = path;
         this.flusher = flusher;
+        this.syncing = syncing;
     }
 
     /**
@@ -74,7 +77,7 @@ final class DirectoryRedo {
 
     private RedoReplay.Result write(RedoReplay replay) throws IOException {
         try {
-            return replay.run();
+            return replay.run(syncing);
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {

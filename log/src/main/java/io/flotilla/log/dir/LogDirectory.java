@@ -88,7 +88,7 @@ public final class LogDirectory {
         this.identity = new DirectoryIdentity(this.files, path);
         this.notes = new DirectoryNotes(this.files, path);
         this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, this::fenced);
-        this.redo = new DirectoryRedo(this.files, path, flusher);
+        this.redo = new DirectoryRedo(this.files, path, flusher, syncing);
         this.removals = new PacedRemovals(this.files, blocking);
         this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals);
         this.space = new SpaceWatch(path, flusher);
@@ -176,7 +176,7 @@ public final class LogDirectory {
 
     /** Whether {@link #setForgetful} was called for a log that is here, or it was made that way; the journal may say so too. */
     public boolean isForgetful(LogId id) throws IOException {
-        return filesOf(id).flags().contains(LogFlag.FORGETFUL);
+        return filesOf(id).has(LogFlag.FORGETFUL);
     }
 
     /** Notes durably, also while the log is open, that others have a say in its group. */
@@ -186,7 +186,7 @@ public final class LogDirectory {
 
     /** Whether {@link #setShared} was called for a log that is here. */
     public boolean isShared(LogId id) throws IOException {
-        return filesOf(id).flags().contains(LogFlag.SHARED);
+        return filesOf(id).has(LogFlag.SHARED);
     }
 
     /** Something failed that makes this directory useless: it takes no more writes, and its logs stop. */
@@ -359,6 +359,7 @@ public final class LogDirectory {
             removals.add(logFiles.retire(LogFiles.DELETE));
         }
         inventory.remove(id);
+        open.removed(id);
         stop.recovered(id);
         if (journal != null) {
             // Last, for it may need some of the room that is made by now.
@@ -378,6 +379,7 @@ public final class LogDirectory {
         open.requireClosed(id);
         Path stray = filesOf(id).retire(LogFiles.STRAY);
         inventory.remove(id);
+        open.removed(id);
         if (journal != null) {
             journal.forgetCommitted(id.group());
         }
@@ -409,6 +411,11 @@ public final class LogDirectory {
     /** Sets how much of the disk the redo journal may take, in bytes; 0: it is not used. Does not block. */
     public void setRedoBytes(long bytes) {
         redo.setBytes(bytes);
+    }
+
+    /** Sets how many segment files may stay open for appends; at least 1. Does not block. */
+    public void setMaxOpenSegments(int files) {
+        open.segments().setLimit(files);
     }
 
     /** Bytes that can still be written. */
@@ -451,9 +458,10 @@ public final class LogDirectory {
         return flusher.isBehind();
     }
 
-    /** Notices whether the disk gets anything done. To be called every second, by one thread at a time. Does not block. */
+    /** Notices whether the disk gets anything done, and which files are idle. To be called every second, by one thread at a time. Does not block. */
     public void watch() {
         flusher.watch();
+        open.segments().tick();
     }
 
     /** Whether something is to be written here, and nothing has been for a long time. Does not block. */
@@ -507,7 +515,7 @@ public final class LogDirectory {
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> closed = journal == null ? CompletableFuture.completedFuture(null) : journal.close();
         return closed.handle((done, failure) -> {
-            if (journal != null && failure == null && flusher.failure() == null && open.isEmpty()) {
+            if (journal != null && failure == null && flusher.failure() == null && open.areClosedCleanly()) {
                 stop.clean();
             } else if (failure() != null) {
                 noteFailure(failure());

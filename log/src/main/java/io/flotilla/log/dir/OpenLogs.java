@@ -16,7 +16,6 @@ import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedSpot;
-import io.flotilla.log.model.GroupId;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
@@ -30,6 +29,7 @@ import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.SegmentPatch;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.write.OpenSegments;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
@@ -38,7 +38,10 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,6 +71,13 @@ final class OpenLogs {
     private final PacedRemovals removals;
     private final Map<String, PartitionLog> open = new ConcurrentSkipListMap<>();
     private final AtomicLong cachedBytes = new AtomicLong();
+    private final OpenSegments segments = new OpenSegments();
+
+    /** Logs whose commit mark may be ahead of the journal's. */
+    private final Queue<PartitionLog> marked = new ConcurrentLinkedQueue<>();
+
+    /** Directories of logs that were closed without a last sync, and are neither reopened nor gone. */
+    private final Set<String> unsynced = ConcurrentHashMap.newKeySet();
 
     OpenLogs(
             FileSystem files,
@@ -84,6 +94,11 @@ final class OpenLogs {
         this.allocator = allocator;
         this.rules = rules;
         this.removals = removals;
+    }
+
+    /** The files that these logs keep open for appends. */
+    OpenSegments segments() {
+        return segments;
     }
 
     /** How long what was checked may be read without being checked again, in milliseconds. */
@@ -176,7 +191,7 @@ final class OpenLogs {
         } else if (!id.equals(owner)) {
             return foreign(request, owner);
         }
-        if (lastStop.mayHaveLostSectors() && request.files().flags().contains(LogFlag.WRITE_CACHING)) {
+        if (lastStop.mayHaveLostSectors() && request.files().has(LogFlag.WRITE_CACHING)) {
             request.files().set(LogFlag.INCOMPLETE, true);
         }
         long insistOn = request.losses() == Losses.ACCEPTED ? 0 : commitMark;
@@ -224,7 +239,7 @@ final class OpenLogs {
             flags.add(LogFlag.WRITE_CACHING);
         }
         createFiles(request.id(), request.files(), empty, flags, journal);
-        return opened(request, new LogState(empty), new RecoveryReport(true, 0, 0, ""));
+        return opened(request, journal, new LogState(empty), flags, new RecoveryReport(true, 0, 0, ""));
     }
 
     /** Creates the files of a log that consists of a snapshot. */
@@ -266,16 +281,20 @@ final class OpenLogs {
         }
         return opened(
                 request,
+                journal,
                 recovered.state(),
+                request.files().flags(),
                 new RecoveryReport(false, recovered.scannedBytes(), recovered.cutBytes(), recovered.notes()));
     }
 
-    private OpenResult opened(Request request, LogState state, RecoveryReport report) throws IOException {
+    private OpenResult opened(
+            Request request, HardStateJournal journal, LogState state, Set<LogFlag> flags, RecoveryReport report) {
         LogStore store = new LogStore(
                 files,
                 patched,
                 request.files(),
                 flusher,
+                segments,
                 blocking,
                 reads,
                 () -> recheckMs,
@@ -283,17 +302,30 @@ final class OpenLogs {
                 cachedBytes,
                 rules,
                 removals,
-                this::forget);
-        PartitionLog log = new PartitionLog(
-                request.id(), store, request.config(), state, request.files().flags());
+                marked::add,
+                log -> closed(log, journal));
+        PartitionLog log = new PartitionLog(request.id(), store, request.config(), state, flags);
         if (open.putIfAbsent(request.id().directoryName(), log) != null) {
             throw new IllegalStateException("Log " + request.id().directoryName() + " is open");
         }
+        unsynced.remove(request.id().directoryName());
+        marked.add(log);
         return new OpenResult.Opened(log, report);
     }
 
-    private void forget(PartitionLog log) {
+    private void closed(PartitionLog log, HardStateJournal journal) {
+        if (log.hasFailed()) {
+            unsynced.add(log.id().directoryName());
+        } else {
+            // A log that closes without a snapshot has nothing else to say how far it is committed.
+            markCommitted(log, journal);
+        }
         open.remove(log.id().directoryName(), log);
+    }
+
+    /** A log that is not open has left the directory. */
+    void removed(LogId id) {
+        unsynced.remove(id.directoryName());
     }
 
     private boolean isOpen(PartitionLog log) {
@@ -306,19 +338,22 @@ final class OpenLogs {
         }
     }
 
-    boolean isEmpty() {
-        return open.isEmpty();
+    /** Whether no log is open, and each was synced when it closed. */
+    boolean areClosedCleanly() {
+        return open.isEmpty() && unsynced.isEmpty();
     }
 
-    /** Notes in the journal how far each log is known to be committed. Does not block. */
+    /** Notes in the journal how far each log is known to be committed. One thread at a time. Does not block. */
     void markCommitted(HardStateJournal journal) {
-        open.values().forEach(log -> {
-            GroupId group = log.id().group();
-            // Of thousands of logs most have nothing new.
-            if (log.commitMark() > journal.committed(group)) {
-                journal.markCommitted(group, () -> isOpen(log) ? log.commitMark() : 0);
-            }
-        });
+        // Only those queued so far: a busy log queues itself again at once.
+        for (int left = marked.size(); left > 0; left--) {
+            markCommitted(marked.remove(), journal);
+        }
+    }
+
+    private void markCommitted(PartitionLog log, HardStateJournal journal) {
+        log.watchCommitMark();
+        journal.markCommitted(log.id().group(), () -> isOpen(log) ? log.commitMark() : 0);
     }
 
     /** The directory failed. Does not block. */

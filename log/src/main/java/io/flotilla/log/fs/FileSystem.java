@@ -69,6 +69,11 @@ public interface FileSystem {
      */
     String bootId();
 
+    /** How many files and connections the process may have open at once. */
+    default long maxOpenFiles() {
+        return Long.MAX_VALUE;
+    }
+
     /** Size in bytes of the disk that holds the path, whatever is on it. */
     long totalSpace(Path path) throws IOException;
 

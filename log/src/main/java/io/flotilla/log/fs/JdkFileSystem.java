@@ -1,7 +1,9 @@
 package io.flotilla.log.fs;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -187,6 +189,14 @@ public final class JdkFileSystem implements FileSystem {
         } catch (IOException e) {
             return "";
         }
+    }
+
+    @Override
+    public long maxOpenFiles() {
+        long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : UNKNOWN;
+        return limit > 0 ? limit : Long.MAX_VALUE;
     }
 
     @Override

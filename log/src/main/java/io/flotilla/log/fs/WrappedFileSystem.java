@@ -70,6 +70,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     }
 
     @Override
+    public long maxOpenFiles() {
+        return files.maxOpenFiles();
+    }
+
+    @Override
     public Closeable lock(Path file) throws IOException {
         return files.lock(file);
     }

@@ -65,8 +65,8 @@ public final class PartitionMetadata {
 
     /** What stands in the file of a log. */
     public static ByteBuffer content(LogId id) {
-        String text = "version: 0\ntopic_id: %s\ntopic: %s\npartition: %d\n"
-                .formatted(Ids.format(id.topicId()), id.topic(), id.partition());
+        String text = "version: 0\ntopic_id: " + Ids.format(id.topicId()) + "\ntopic: " + id.topic() + "\npartition: "
+                + id.partition() + "\n";
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 }

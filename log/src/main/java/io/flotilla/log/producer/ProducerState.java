@@ -207,6 +207,11 @@ public final class ProducerState {
         }
     }
 
+    /** Whether {@link #expire} may forget a producer by this time. */
+    public boolean mayExpire(long byMs, long expirationMs, int most) {
+        return oldest != null && (byMs - oldest.lastSeenMs > expirationMs || producers.size() > most);
+    }
+
     /**
      * Base offsets, in no order, of all batches remembered: with what they say of their producers, they tell repeated ones. Includes
      * each producer's last committed marker, which fences its older epochs.

@@ -111,6 +111,9 @@ public final class IndexLookup {
     /** The indexes of a segment that will be appended to: from its files if these are good, else from its headers. */
     public static SegmentIndex restore(
             FileSystem files, FileHandle segment, Path directory, Segment toRestore, int interval) throws IOException {
+        if (toRestore.size() == 0) {
+            return new SegmentIndex(toRestore.baseOffset());
+        }
         FileRange range = new FileRange(directory, toRestore.baseOffset(), 0, toRestore.size(), false);
         SegmentIndex loaded = new IndexLookup(files, interval).loadFiles(range);
         return loaded != null ? loaded : scan(segment, range, interval);

@@ -20,7 +20,7 @@ public final class Tail {
     /** Bytes held by all tails of the directory. */
     private final AtomicLong shared;
 
-    private TailChunk[] ring = new TailChunk[16];
+    private TailChunk[] ring = new TailChunk[4];
     private int head;
     private int size;
     private long bytes;

@@ -63,6 +63,10 @@ public final class Recovery {
     private final LastStop lastStop;
     private final Losses losses;
     private final List<String> notes = new ArrayList<>();
+
+    /** The files that were found, and the base offsets of the segments among them. */
+    private List<String> names;
+
     private List<Long> present;
     private final List<Segment> closed = new ArrayList<>();
     private LogState state;
@@ -110,7 +114,8 @@ public final class Recovery {
      * @param isCheckedInFull whether all of the log is checked, not only what came after its newest snapshot
      */
     public Outcome run(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
-        present = logFiles.segments();
+        names = logFiles.names();
+        present = SegmentFiles.numbers(names, SegmentFiles.LOG);
         List<Snapshot> snapshots = snapshots(initialConfiguration, isCheckedInFull);
         isFromOlderSnapshot = !notes.isEmpty();
         if (snapshots.isEmpty()) {
@@ -145,7 +150,7 @@ public final class Recovery {
     /** The good snapshots, newest first. Those after the first count if that is not the newest: compaction may have gone past it. */
     private List<Snapshot> snapshots(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
         List<Snapshot> good = new ArrayList<>();
-        List<Long> indexes = logFiles.snapshots();
+        List<Long> indexes = SegmentFiles.numbers(names, SegmentFiles.SNAPSHOT);
         for (int i = indexes.size() - 1; i >= 0 && (good.isEmpty() || !notes.isEmpty()); i--) {
             Path file = SegmentFiles.snapshot(directory, indexes.get(i));
             try {
@@ -410,10 +415,32 @@ public final class Recovery {
         if (lastStop == LastStop.DISK_FAILED) {
             scan.rewriteEnd();
         }
-        // What a killed process wrote may stand in the system's cache only.
-        last.sync();
         restoreAge(last);
         restoreAppendTimes();
+        if (!notes.isEmpty()) {
+            state.needsSnapshot();
+        }
+        if (!isUnchangedSinceCleanStop()) {
+            // What a killed process wrote may stand in the system's cache only.
+            last.sync();
+            tidyUp();
+        }
+        return new Outcome.Recovered(state, scanned, cut, String.join("; ", notes));
+    }
+
+    /** A clean stop has synced everything, so only what recovery changes would need a sync. */
+    private boolean isUnchangedSinceCleanStop() {
+        return lastStop == LastStop.CLEAN
+                && losses != Losses.ACCEPTED
+                && notes.isEmpty()
+                && closed.isEmpty()
+                && compactedTo == 0
+                && present.size() == state.segments().size()
+                && names.stream().noneMatch(LogFiles::isLeftover);
+    }
+
+    /** Writes missing indexes, removes files that are no part of the log, and syncs the names. */
+    private void tidyUp() throws IOException {
         for (Segment segment : closed) {
             logFiles.writeIndexes(segment);
         }
@@ -425,7 +452,6 @@ public final class Recovery {
         }
         logFiles.removeLeftovers();
         files.syncDirectory(directory);
-        return new Outcome.Recovered(state, scanned, cut, String.join("; ", notes));
     }
 
     /** The first batch tells when it came, as in Kafka: if each start counted from anew, restarts would keep a segment open for ever. */

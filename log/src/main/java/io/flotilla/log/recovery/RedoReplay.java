@@ -2,6 +2,7 @@ package io.flotilla.log.recovery;
 
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.ParallelIo;
 import io.flotilla.log.fs.PatchedFiles;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.redo.RedoJournal;
@@ -11,12 +12,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /**
  * Writes what the redo journal holds to the segments again, before any log is opened, and syncs them: afterwards the journal is no longer
@@ -99,30 +101,27 @@ public final class RedoReplay {
     }
 
     /**
-     * Writes to the segments.
+     * Writes to the segments, several at a time.
      *
      * @throws io.flotilla.log.fs.ShortageException when there is no room for it, or no file can be opened: it may be done again
      * @throws IOException when the disk failed: what is durable is unknown
      */
-    public Result run() throws IOException {
-        int segments = 0;
-        Set<GroupId> incomplete = new HashSet<>();
+    public Result run(Executor syncing) throws IOException {
+        Set<GroupId> incomplete = ConcurrentHashMap.newKeySet();
         Map<GroupId, List<Piece>> pieces = pieces();
         if (damaged) {
             // What cannot be read may have been written by a killed process, and not be on the disk yet.
             logs.keySet().forEach(group -> pieces.putIfAbsent(group, List.of()));
         }
-        for (Map.Entry<GroupId, List<Piece>> wanted : pieces.entrySet()) {
-            Path directory = logs.get(wanted.getKey());
-            // A log that is not here was removed, or has moved: its segments were synced before.
-            if (directory != null) {
-                if (!write(directory, wanted.getValue())) {
-                    incomplete.add(wanted.getKey());
-                }
-                segments++;
+        // A log that is not here was removed, or has moved: its segments were synced before.
+        List<GroupId> groups =
+                pieces.keySet().stream().filter(logs::containsKey).toList();
+        ParallelIo.forEach(groups, syncing, group -> {
+            if (!write(logs.get(group), pieces.get(group))) {
+                incomplete.add(group);
             }
-        }
-        return new Result(newestLap, segments, damaged, incomplete);
+        });
+        return new Result(newestLap, groups.size(), damaged, incomplete);
     }
 
     /** Bytes that are to be written to a segment. */

@@ -15,8 +15,10 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -74,6 +76,10 @@ public final class RedoJournal {
     private final RedoFrame first = new RedoFrame();
     private final RedoFrame barrier = new RedoFrame();
     private final Deque<Debtor> toBeAsked = new ArrayDeque<>();
+
+    /** Groups whose threads are inside {@link #bar}. They share a frame, for a broker that stops closes thousands of logs. */
+    private final Queue<GroupId> awaitingBar = new ConcurrentLinkedQueue<>();
+
     private long lap;
     private volatile long lapBytes = DEFAULT_BYTES / LAPS;
 
@@ -252,18 +258,28 @@ public final class RedoJournal {
      * @throws ShortageException as for {@link #commit}
      */
     public void bar(GroupId group) throws IOException {
+        awaitingBar.add(group);
         writing.lock();
         try {
-            if (laps[0].groups.contains(group) || laps[1].groups.contains(group)) {
-                barrier.clear();
-                barrier.addBarrier(group);
-                write(barrier);
-                laps[0].groups.remove(group);
-                laps[1].groups.remove(group);
+            if (hasEntries(group)) {
+                barAll(awaitingBar.stream().filter(this::hasEntries).toList());
             }
         } finally {
+            awaitingBar.remove(group);
             writing.unlock();
         }
+    }
+
+    private boolean hasEntries(GroupId group) {
+        return laps[0].groups.contains(group) || laps[1].groups.contains(group);
+    }
+
+    private void barAll(List<GroupId> groups) throws IOException {
+        barrier.clear();
+        groups.forEach(barrier::addBarrier);
+        write(barrier);
+        groups.forEach(laps[0].groups::remove);
+        groups.forEach(laps[1].groups::remove);
     }
 
     /** Closes the files, when no log uses them any more. */

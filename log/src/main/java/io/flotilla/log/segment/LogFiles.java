@@ -210,6 +210,11 @@ public final class LogFiles {
         files.syncDirectory(directory);
     }
 
+    /** Names of all its files, sorted. */
+    public List<String> names() throws IOException {
+        return files.list(directory);
+    }
+
     /** Indexes of the snapshots, oldest first. */
     public List<Long> snapshots() throws IOException {
         return SegmentFiles.numbers(files, directory, SegmentFiles.SNAPSHOT);
@@ -220,12 +225,17 @@ public final class LogFiles {
         return SegmentFiles.numbers(files, directory, SegmentFiles.LOG);
     }
 
-    /** Removes what a crash left half done: temporary files, dropped segments, compacted ones that were not swapped in. */
+    /** Whether a file is what a crash left half done: a temporary one, a dropped segment, a compacted one that was not swapped in. */
+    public static boolean isLeftover(String name) {
+        return name.endsWith(SmallFiles.TEMPORARY)
+                || name.endsWith(SegmentFiles.DELETED)
+                || name.endsWith(SegmentFiles.CLEANED);
+    }
+
+    /** Removes every file that {@link #isLeftover}. */
     public void removeLeftovers() throws IOException {
-        for (String name : files.list(directory)) {
-            if (name.endsWith(SmallFiles.TEMPORARY)
-                    || name.endsWith(SegmentFiles.DELETED)
-                    || name.endsWith(SegmentFiles.CLEANED)) {
+        for (String name : names()) {
+            if (isLeftover(name)) {
                 files.delete(directory.resolve(name));
             }
         }
@@ -348,12 +358,18 @@ public final class LogFiles {
     /** The flags that are set. */
     public Set<LogFlag> flags() throws IOException {
         Set<LogFlag> found = EnumSet.noneOf(LogFlag.class);
+        List<String> names = names();
         for (LogFlag flag : LogFlag.values()) {
-            if (files.exists(directory.resolve(flag.file))) {
+            if (names.contains(flag.file)) {
                 found.add(flag);
             }
         }
         return found;
+    }
+
+    /** Whether a flag is set. */
+    public boolean has(LogFlag flag) throws IOException {
+        return files.exists(directory.resolve(flag.file));
     }
 
     /** Sets a flag, or unsets it, durably. */

@@ -50,6 +50,12 @@ public final class LogState {
     private long committedIndex;
     private final long listedIndex;
 
+    /** The parts of a snapshot that change when a log does more than elect leaders. */
+    private record Outline(long logStartOffset, long endOffset, int segments, CompactionMarks compaction) {}
+
+    /** As of the snapshot that this state began with; null if that one must be replaced. */
+    private Outline loaded;
+
     /** The state as of a snapshot. The index of its last segment is still to be restored if the segment has records. */
     public LogState(Snapshot snapshot) {
         raftEntries = snapshot.raftEntries();
@@ -66,6 +72,21 @@ public final class LogState {
             segments.begin(state.size() == 0 ? new Segment(state.baseOffset(), state.baseIndex()) : new Segment(state));
         }
         listedIndex = active().baseIndex() - 1;
+        loaded = outline();
+    }
+
+    private Outline outline() {
+        return new Outline(logStartOffset, endOffset, segments.size(), compaction);
+    }
+
+    /** Whether only Raft's own entries follow the snapshot that this state began with: replaying them is cheaper than a new one. */
+    public boolean isIdleSinceSnapshot() {
+        return outline().equals(loaded);
+    }
+
+    /** The snapshots on disk are not to be relied on again. */
+    public void needsSnapshot() {
+        loaded = null;
     }
 
     /** What is known about a log just created. */

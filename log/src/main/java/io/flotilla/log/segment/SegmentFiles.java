@@ -54,7 +54,12 @@ public final class SegmentFiles {
 
     /** The numbers in the names of a directory's files that have this suffix, smallest first. */
     public static List<Long> numbers(FileSystem files, Path directory, String suffix) throws IOException {
-        return files.list(directory).stream()
+        return numbers(files.list(directory), suffix);
+    }
+
+    /** The numbers in those of these names that have the suffix, smallest first. */
+    public static List<Long> numbers(List<String> names, String suffix) {
+        return names.stream()
                 .map(name -> number(name, suffix))
                 .filter(number -> number >= 0)
                 .sorted()

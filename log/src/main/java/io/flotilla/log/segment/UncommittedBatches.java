@@ -10,7 +10,7 @@ final class UncommittedBatches {
     /** Longs per batch: first index, position, and the segment's largest timestamp and its offset before the batch. */
     private static final int STRIDE = 4;
 
-    private static final int INITIAL = 64;
+    private static final int INITIAL = 2;
 
     private long[] ring = new long[INITIAL * STRIDE];
     private int head;

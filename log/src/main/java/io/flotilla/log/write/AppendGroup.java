@@ -21,7 +21,7 @@ final class AppendGroup {
             implements LogWriter.Work {}
 
     private final List<Append> appends = new ArrayList<>();
-    private ByteBuffer[] buffers = new ByteBuffer[16];
+    private ByteBuffer[] buffers = new ByteBuffer[2];
     private int bufferCount;
     private long bytes;
     private long entries;

@@ -155,6 +155,11 @@ public final class LogSteps {
         });
     }
 
+    /** Closes the active segment, whose index files need no update. */
+    public void close() {
+        writer.thenUndo(writer::closeFile);
+    }
+
     /** Encodes a segment's indexes now; the step writes them. */
     private Step writeIndexes(Segment segment) {
         segment.index().addTime();

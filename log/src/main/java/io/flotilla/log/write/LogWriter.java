@@ -70,6 +70,7 @@ public final class LogWriter extends RedoTarget {
     private final GroupId id;
     private final LogFiles files;
     private final Flusher flusher;
+    private final OpenSegments openSegments;
     private final Executor loop;
     private final Progress progress;
     private final LogSteps steps;
@@ -91,6 +92,13 @@ public final class LogWriter extends RedoTarget {
     // Touched by the flushing thread only.
     private FileHandle handle;
     private long handleBase = -1;
+
+    /** The second in which {@link OpenSegments} last heard of a write to the open file. */
+    private long writtenSecond;
+
+    /** The flush that is running has opened the file. */
+    private boolean justOpened;
+
     private final AppendGroup group = new AppendGroup();
     private long unsynced;
     private long unsyncedEntries;
@@ -108,10 +116,12 @@ public final class LogWriter extends RedoTarget {
     private boolean failureReported;
 
     /** @param id whose log it is */
-    public LogWriter(GroupId id, LogFiles files, Flusher flusher, Executor loop, Progress progress) {
+    public LogWriter(
+            GroupId id, LogFiles files, Flusher flusher, OpenSegments openSegments, Executor loop, Progress progress) {
         this.id = id;
         this.files = files;
         this.flusher = flusher;
+        this.openSegments = openSegments;
         this.loop = loop;
         this.progress = progress;
         this.steps = new LogSteps(this, files, loop);
@@ -252,6 +262,7 @@ public final class LogWriter extends RedoTarget {
             discard();
             return;
         }
+        justOpened = false;
         try {
             group.restoreBuffers();
             for (Work work = next(); work != null; work = next()) {
@@ -272,6 +283,11 @@ public final class LogWriter extends RedoTarget {
             writeGroup();
             if (!caching || syncDue) {
                 syncAppends();
+            }
+            if (justOpened && openSegments.isOverLimit()) {
+                // The files that make way for it close in the next round, and this one may open thousands.
+                sync();
+                closeFile();
             }
         } catch (ShortageException e) {
             group.forgetBuffers();
@@ -411,8 +427,23 @@ public final class LogWriter extends RedoTarget {
             closeFile();
             handle = files.openSegment(baseOffset);
             handleBase = baseOffset;
+            justOpened = true;
+            writtenSecond = -1;
+        }
+        if (writtenSecond != openSegments.second()) {
+            writtenSecond = openSegments.second();
+            openSegments.written(this);
         }
         return handle;
+    }
+
+    /**
+     * Has the file synced and closed in the next round. A sync through a later descriptor would not do: it may miss a write error that
+     * happened in between. Any thread.
+     */
+    void closeFileSoon() {
+        then(this::closeFile);
+        kick();
     }
 
     /** Makes everything written durable, where it was written. */
@@ -450,6 +481,7 @@ public final class LogWriter extends RedoTarget {
     void closeFile() throws IOException {
         if (handle != null) {
             handle.close();
+            openSegments.closed(this);
         }
         handle = null;
         handleBase = -1;

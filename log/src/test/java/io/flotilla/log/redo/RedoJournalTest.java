@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,42 @@ class RedoJournalTest {
 
     private RedoLap lap(int number) throws IOException {
         return RedoLap.read(SmallFiles.read(disk, RedoJournal.file(DIRECTORY, number)), ID);
+    }
+
+    @Test
+    void barsThatWaitForEachOtherShareAFrame() throws Exception {
+        journal.setBytes(100 * LAP);
+        List<Thread> threads = new ArrayList<>();
+        for (int partition = 0; partition < 5; partition++) {
+            Log log = new Log(partition);
+            commit(log);
+            journal.settled(log);
+            threads.add(new Thread(new FutureTask<>(() -> {
+                journal.bar(log.group());
+                return null;
+            })));
+        }
+        Log staying = new Log(9);
+        commit(staying);
+        int[] syncs = {0};
+        disk.setFaults((operation, path) -> {
+            if (operation == MemoryFileSystem.Operation.SYNC && syncs[0]++ == 0) {
+                threads.forEach(Thread::start);
+                long deadline = System.nanoTime() + 10_000_000_000L;
+                while (System.nanoTime() < deadline
+                        && !threads.stream().allMatch(thread -> thread.getState() == Thread.State.WAITING)) {
+                    Thread.yield();
+                }
+            }
+        });
+        commit(staying);
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        assertThat(syncs[0]).isEqualTo(2);
+        assertThat(lap(0).entries().stream().filter(entry -> entry.length() == 0))
+                .extracting(entry -> entry.group().partition())
+                .containsExactlyInAnyOrder(0, 1, 2, 3, 4);
     }
 
     @Test

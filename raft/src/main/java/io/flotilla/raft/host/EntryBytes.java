@@ -12,7 +12,7 @@ final class EntryBytes {
     private final GroupStorage storage;
 
     /** Bytes of proposed entries the core has accepted and not yet handed back to append, in order. */
-    private final ArrayDeque<ByteBuf> proposed = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> proposed = new ArrayDeque<>(0);
 
     /** The message being stepped: its entries may be among those to append. */
     private List<EntryRef> received = List.of();

@@ -49,16 +49,13 @@ public final class GroupHost {
     /** So many of the latest closings are told again: more than a failing disk brings about at once. */
     private static final int MAX_CLOSED = 20_000;
 
-    /** Groups ticked in one turn, so that an election storm is spread out; internal groups are taken first. */
-    private static final int TICKS_PER_TURN = 500;
-
     private final int nodeId;
     private final Outbox outbox;
     private final Executor loop;
     private final ByteBufAllocator allocator;
     private final LongSupplier nanoTime;
     private final Map<GroupId, RaftGroup> groups = new LinkedHashMap<>();
-    private final Set<RaftGroup> ticking = new LinkedHashSet<>();
+    private final TickQueue ticking = new TickQueue();
     private final Set<RaftGroup> owingNotices = new LinkedHashSet<>();
     private final ElectionSlots elections = new ElectionSlots();
 
@@ -140,20 +137,7 @@ public final class GroupHost {
         elections.tick();
         learnerThrottle.tick();
         linkThrottle.tick();
-        int budget = TICKS_PER_TURN;
-        for (boolean internal : new boolean[] {true, false}) {
-            for (RaftGroup group : List.copyOf(ticking)) {
-                if (budget == 0) {
-                    return;
-                }
-                boolean isItsTurn = elections.isFree() || !group.waitsForLeader();
-                if (group.options().internal() == internal && isItsTurn) {
-                    budget--;
-                    ticking.remove(group);
-                    group.tick();
-                }
-            }
-        }
+        ticking.tick(elections);
     }
 
     /** Whether ticks would do nothing: then they may be left out until {@link #onBusy} is told. */

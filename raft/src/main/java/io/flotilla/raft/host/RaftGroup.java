@@ -443,6 +443,7 @@ public final class RaftGroup {
             host.stands(this, stands);
         }
         role = state.role();
+        succession.roleChanged();
         snapshots.stop();
         listener.roleChanged(state.role(), state.leaderId(), state.term());
     }

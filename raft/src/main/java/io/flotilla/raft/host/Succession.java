@@ -1,11 +1,12 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.NodeSet;
 
 /**
- * Who stands for election without waiting for a timeout: the preferred replica of a fresh group, and one of those left when a
+ * Who stands for election without waiting for a timeout: the preferred replica of a fresh or restarted group, and one of those left when a
  * leader's broker is gone. Saves time, decides nothing: if it does not win, the timers go on as always.
  */
 final class Succession {
@@ -23,11 +24,15 @@ final class Succession {
     private int standingTicks;
     private boolean standNext;
 
+    /** This is the preferred replica of a group that had a leader before, and it has heard of none since it was opened. */
+    private boolean restarted;
+
     Succession(RaftCore core, GroupHost host, GroupId id, FirstElection first) {
         this.core = core;
         this.host = host;
         this.id = id;
         this.first = first;
+        this.restarted = first == FirstElection.STAND && !isFresh();
     }
 
     /** True if this replica is to stand as soon as a majority can be reached. */
@@ -50,15 +55,21 @@ final class Succession {
         return core.term() == 0 && core.lastIndex() == 0;
     }
 
+    /** The group has a leader, or an election is under way. */
+    void roleChanged() {
+        restarted &= core.role() == Role.FOLLOWER && core.leaderId() == RaftCore.NO_NODE;
+    }
+
     /** A broker is gone. */
     void peerDown(int node) {
         standNext = node == core.leaderId() && isSuccessor(node);
     }
 
-    /** True once if this replica is to stand for election now, as successor of a leader that is gone. */
+    /** True once if this replica is to stand for election now, as successor of a leader that is gone or after a restart. */
     boolean takeTurn() {
-        boolean turn = standNext;
+        boolean turn = standNext || restarted;
         standNext = false;
+        restarted = false;
         return turn;
     }
 

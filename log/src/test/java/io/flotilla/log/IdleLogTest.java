@@ -1,0 +1,114 @@
+package io.flotilla.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.wire.record.Compression;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The work that an idle log skips when it opens, closes and waits, and the cases in which it must not. */
+class IdleLogTest {
+    private static final long REST_MS = 70_000;
+
+    private final LogFixture fixture = new LogFixture();
+    private final List<Path> synced = new ArrayList<>();
+
+    @BeforeEach
+    void open() throws IOException {
+        fixture.config = LogConfig.DEFAULT;
+        fixture.redoBytes = 0;
+        fixture.open();
+    }
+
+    private void countSyncs() {
+        fixture.disk.setFaults((operation, path) -> {
+            boolean isSync = operation == Operation.SYNC || operation == Operation.SYNC_DIRECTORY;
+            if (isSync && path.startsWith(fixture.path())) {
+                synced.add(path);
+            }
+        });
+    }
+
+    private void commit() {
+        fixture.tasks.runAll();
+        fixture.log.committed(fixture.log.lastIndex());
+    }
+
+    private void elect(int term) {
+        fixture.log.append(Batches.leaderChange(1, term), term, 0);
+        commit();
+    }
+
+    @Test
+    void aCleanRestartSyncsNothingOfALogWithoutNewRecordsAndKeepsItsCommitPoint() throws IOException {
+        fixture.fill(3, 3);
+        fixture.closeAndReopen();
+        elect(2);
+        countSyncs();
+        fixture.closeAndReopen();
+        assertThat(synced).isEmpty();
+        assertThat(fixture.log.committedIndex()).isEqualTo(5);
+        fixture.close();
+    }
+
+    @Test
+    void newRecordsGetASnapshot() throws IOException {
+        fixture.fill(3, 3);
+        fixture.closeAndReopen();
+        assertThat(fixture.report.scannedBytes()).isZero();
+        fixture.close();
+    }
+
+    @Test
+    void aStopIsNotCleanWhileADiscardedLogRemains() throws IOException {
+        fixture.log.reconfigure(new LogConfig(1 << 20, 1000, 100, 0, true, 60_000, 100, 300));
+        fixture.log.append(Batches.records(Compression.NONE, 100, 1), 1, 0);
+        fixture.tasks.runAll();
+        fixture.await(fixture.log.discard());
+        fixture.await(fixture.directory.close());
+
+        countSyncs();
+        assertThat(fixture.open().durableIndex()).isEqualTo(1);
+        assertThat(synced).anyMatch(path -> path.toString().endsWith(".log"));
+        fixture.kill();
+        fixture.disk.powerLoss(new Random(1));
+        assertThat(fixture.open().lastIndex()).isEqualTo(1);
+        fixture.close();
+    }
+
+    @Test
+    void eachRiseOfTheCommitMarkReachesTheJournal() {
+        for (int term = 1; term <= 3; term++) {
+            elect(term);
+            fixture.directory.markCommitted();
+            fixture.directory.markCommitted();
+            assertThat(fixture.directory.journal().committed(LogFixture.ID.group()))
+                    .isEqualTo(term);
+        }
+        fixture.close();
+    }
+
+    @Test
+    void aLogRestsOnlyWhileNothingIsDue() {
+        long expiresMs = LogConfig.DEFAULT.producerIdExpirationMs();
+        fixture.log.append(Batches.produced(7, 0, 0, 1, 10), 1, 0);
+        commit();
+        fixture.log.tick(0);
+        assertThat(fixture.log.mayRest(0, REST_MS)).as("records are in memory").isFalse();
+        fixture.log.tick(0);
+        assertThat(fixture.log.mayRest(0, REST_MS)).isTrue();
+        assertThat(fixture.log.mayRest(expiresMs - 1, REST_MS))
+                .as("a producer expires")
+                .isFalse();
+        fixture.directory.setRecheckMs(REST_MS - 1);
+        assertThat(fixture.log.mayRest(0, REST_MS)).as("checks expire").isFalse();
+        fixture.close();
+    }
+}
