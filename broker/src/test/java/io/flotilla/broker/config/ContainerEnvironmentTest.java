@@ -78,6 +78,7 @@ class ContainerEnvironmentTest {
         BrokerConfig config = load(
                 "",
                 "FLOTILLA_BOOTSTRAP=broker1:9092",
+                "FLOTILLA_COMMAND_CONFIG=/etc/flotilla/admin.properties",
                 "FLOTILLA_HEAP=1g",
                 "FLOTILLA_SERVICE_HOST=10.0.0.1",
                 "FLOTILLA_SERVICE_PORT_METRICS=9644",
