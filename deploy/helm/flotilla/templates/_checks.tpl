@@ -1,0 +1,116 @@
+{{/* Refuses values that contradict each other or the running release. values.schema.json checks each value alone. */}}
+{{- define "flotilla.check" -}}
+{{- include "flotilla.checkBasics" . }}
+{{- include "flotilla.checkMemory" . }}
+{{- include "flotilla.checkProperties" . }}
+{{- include "flotilla.checkExternal" . }}
+{{- include "flotilla.checkTieredStorage" . }}
+{{- include "flotilla.checkUpgrade" . }}
+{{- end }}
+
+{{- define "flotilla.checkBasics" -}}
+{{- $name := include "flotilla.name" . }}
+{{- if not .Values.image.repository }}
+  {{- fail "image.repository is empty. Build the image from the project's Dockerfile, push it, and set image.repository to its name." }}
+{{- end }}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,49}$" $name) }}
+  {{- fail (printf "%s cannot name the Services: it must start with a letter, have no dot, and have at most 50 characters. Choose another release name." $name) }}
+{{- end }}
+{{- if lt (int .Values.replicas) (int .Values.metadataVoters) }}
+  {{- fail (printf "replicas is %v, fewer than the %v metadataVoters. Raise replicas; a new cluster of one broker needs metadataVoters=1." .Values.replicas .Values.metadataVoters) }}
+{{- end }}
+{{- range .Values.decommissioned }}
+  {{- if lt (int .) (int $.Values.replicas) }}
+    {{- fail (printf "Broker %v is in decommissioned, but replicas=%v runs it. Lower replicas; or, to add the broker again, delete the claim data-%s-%v and take it off the list." . $.Values.replicas $name .) }}
+  {{- end }}
+{{- end }}
+{{- if and (or .Values.tls.secretName .Values.auth.secretName) (not .Values.interBroker.secretName) }}
+  {{- fail "With tls or auth, brokers must prove who they are. Create a Secret whose key `secret` holds 16 or more random characters, and set interBroker.secretName." }}
+{{- end }}
+{{- end }}
+
+{{/* Checks limits in Mi and Gi, the usual units. */}}
+{{- define "flotilla.checkMemory" -}}
+{{- $limit := dig "limits" "memory" "" (.Values.resources | default dict) | toString }}
+{{- if regexMatch "^[0-9.]+[MG]i$" $limit }}
+  {{- $limitMiB := mulf (regexFind "[0-9.]+" $limit) (hasSuffix "Gi" $limit | ternary 1024 1) }}
+  {{- $heapMiB := mulf (regexFind "[0-9]+" .Values.heap) (hasSuffix "g" .Values.heap | ternary 1024 1) }}
+  {{- if lt $limitMiB (mulf $heapMiB 2) }}
+    {{- fail (printf "resources.limits.memory is %s, less than twice the heap of %s, and network buffers take up to as much as the heap. Raise the limit or lower heap." $limit .Values.heap) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "flotilla.checkProperties" -}}
+{{- $owned := list "node.id" "broker.id" "advertised.listeners" "log.dir" }}
+{{- if ne .Values.rack.source "none" }}
+  {{- $owned = append $owned "broker.rack" }}
+{{- end }}
+{{- range include "flotilla.chartProperties" . | splitList "\n" }}
+  {{- $owned = append $owned (splitList "=" . | first) }}
+{{- end }}
+{{- range $name, $value := .Values.properties }}
+  {{- if or (kindIs "map" $value) (kindIs "slice" $value) (kindIs "invalid" $value) (contains "\n" (toString $value)) }}
+    {{- fail (printf "properties.%s must be a number, a boolean or one line of text. With --set, escape the dots of a name: --set 'properties.num\\.partitions=3'." $name) }}
+  {{- else if has $name $owned }}
+    {{- fail (printf "The chart sets %s from its other values. Remove it from properties." $name) }}
+  {{- else if regexMatch "(password|secret|secret\\.alternate|jaas\\.config|initial\\.users|keystore\\.key)$" $name }}
+    {{- fail (printf "%s is a secret, and properties go into a ConfigMap. Put it in a Secret, and add FLOTILLA_%s with a secretKeyRef to extraEnv." $name ($name | replace "_" "__" | replace "-" "___" | replace "." "_" | upper)) }}
+  {{- end }}
+{{- end }}
+{{- $handOverMs := get .Values.properties "controlled.shutdown.timeout.ms" | default 5000 | int }}
+{{- $needed := add (div $handOverMs 1000) 25 }}
+{{- if lt (int64 .Values.terminationGracePeriodSeconds) $needed }}
+  {{- fail (printf "terminationGracePeriodSeconds is %v, too short to hand over leaderships (controlled.shutdown.timeout.ms) and sync the logs. Set it to %d or more." .Values.terminationGracePeriodSeconds $needed) }}
+{{- end }}
+{{- end }}
+
+{{- define "flotilla.checkExternal" -}}
+{{- $external := .Values.external }}
+{{- if $external.enabled }}
+  {{- $login := or .Values.auth.secretName (eq (get .Values.properties "ssl.client.auth" | toString) "required") }}
+  {{- if not (or (and .Values.tls.secretName $login) $external.allowInsecure) }}
+    {{- fail "external.enabled would expose brokers without TLS or without a login. Set tls.secretName and auth.secretName, or external.allowInsecure=true on a network that you trust." }}
+  {{- end }}
+  {{- if eq $external.type "LoadBalancer" }}
+    {{- if not (contains "{id}" $external.host) }}
+      {{- fail "Each broker's load balancer needs its own DNS name. Set external.host to a pattern such as broker-{id}.example.com." }}
+    {{- end }}
+  {{- else }}
+    {{- $offset := sub $external.nodePorts.bootstrap $external.nodePorts.first }}
+    {{- if and (ge $offset 0) (lt $offset (int64 .Values.replicas)) }}
+      {{- fail (printf "external.nodePorts.bootstrap is also the port of broker %d. Choose a port below external.nodePorts.first." $offset) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "flotilla.checkTieredStorage" -}}
+{{- with .Values.tieredStorage }}
+  {{- if and (not .url) (or .region .endpoint .secretName .claimName) }}
+    {{- fail "tieredStorage has settings but no url. Set tieredStorage.url to s3://BUCKET/PREFIX or file:///DIR." }}
+  {{- else if ne (hasPrefix "file://" .url) (not (empty .claimName)) }}
+    {{- fail "A file:// URL and tieredStorage.claimName go together, because all brokers must see the same files. Name a ReadWriteMany claim, or use s3:// without one." }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* `helm template` sees no cluster, and so skips these. */}}
+{{- define "flotilla.checkUpgrade" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "flotilla.name" .) }}
+  {{- $voters := dig "metadata" "annotations" "flotilla.io/voters" "" . }}
+  {{- if and $voters (ne $voters (include "flotilla.voters" $)) }}
+    {{- fail (printf "The cluster was founded with the voters %s. Set metadataVoters and clusterDomain back to match; the cluster moves votes by itself when brokers leave." $voters) }}
+  {{- end }}
+  {{- $protocol := dig "metadata" "annotations" "flotilla.io/protocol" "" . }}
+  {{- if and $protocol (ne $protocol (include "flotilla.protocol" $)) (ne $.Values.updateStrategy.type "OnDelete") }}
+    {{- fail (printf "The brokers speak %s, and a rolling update cannot change that. Set updateStrategy.type=OnDelete, upgrade, and delete all pods at once; the cluster is down until they are back." $protocol) }}
+  {{- end }}
+  {{- $decommissioned := toStrings $.Values.decommissioned }}
+  {{- range $id := untilStep (int $.Values.replicas) (int .spec.replicas) 1 }}
+    {{- if not (has (toString $id) $decommissioned) }}
+      {{- fail (printf "replicas=%v would stop broker %d, which may still hold replicas. Run `flotilla broker decommission %d --wait` first, then add %d to the list `decommissioned`." $.Values.replicas $id $id $id) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,70 @@
+{{/* The properties that follow from the chart's values. scripts/start.sh adds those that differ from pod to pod. */}}
+{{- define "flotilla.chartProperties" -}}
+{{- $protocol := include "flotilla.protocol" . -}}
+controller.quorum.voters={{ include "flotilla.voters" . }}
+listeners=INTERNAL://:9092{{ if .Values.external.enabled }},EXTERNAL://:9094{{ end }}
+listener.security.protocol.map=INTERNAL:{{ $protocol }},EXTERNAL:{{ $protocol }}
+inter.broker.listener.name=INTERNAL
+metrics.listener=0.0.0.0:9644
+log.dirs=/var/lib/flotilla/data
+{{- if .Values.tls.secretName }}
+ssl.keystore.location=/mnt/flotilla/tls/tls.crt
+ssl.key.location=/mnt/flotilla/tls/tls.key
+ssl.truststore.location=/mnt/flotilla/tls/ca.crt
+{{- end }}
+{{- if .Values.auth.secretName }}
+sasl.scram.initial.users.file=/mnt/flotilla/run/users
+{{- if .Values.auth.acls }}
+authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users=User:{{ .Values.auth.admin }}
+{{- end }}
+{{- end }}
+{{- if .Values.console.enabled }}
+console.read.only={{ .Values.console.readOnly }}
+{{- if include "flotilla.consoleIsServed" . }}
+{{- $service := printf "%s-console.%s" (include "flotilla.name" .) (include "flotilla.serviceDomain" .) }}
+console.listener=0.0.0.0:9744
+console.allowed.hosts={{ prepend .Values.console.allowedHosts $service | join "," }}
+{{- else }}
+console.listener=127.0.0.1:9744
+{{- end }}
+{{- end }}
+{{- with .Values.tieredStorage }}
+{{- if .url }}
+remote.log.storage.system.enable=true
+remote.storage.url={{ .url }}
+{{- with .region }}
+remote.storage.s3.region={{ . }}
+{{- end }}
+{{- with .endpoint }}
+remote.storage.s3.endpoint={{ . }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The ConfigMap's data. Its checksum is in the pod template, so a change restarts the brokers. */}}
+{{- define "flotilla.files" -}}
+server.properties: |
+  {{- include "flotilla.chartProperties" . | nindent 2 }}
+  {{- range $name, $value := .Values.properties }}
+  {{- /* Helm reads numbers as floats, and would print a large one with an exponent. */}}
+  {{ $name }}={{ kindIs "string" $value | ternary $value (toJson $value) }}
+  {{- end }}
+client.properties: |
+  security.protocol={{ include "flotilla.protocol" . }}
+  {{- if .Values.tls.secretName }}
+  ssl.truststore.type=PEM
+  ssl.truststore.location=/mnt/flotilla/tls/ca.crt
+  {{- /* For a listener with ssl.client.auth. */}}
+  ssl.keystore.location=/mnt/flotilla/tls/tls.crt
+  ssl.key.location=/mnt/flotilla/tls/tls.key
+  {{- end }}
+  {{- if .Values.auth.secretName }}
+  sasl.mechanism=SCRAM-SHA-512
+  {{- end }}
+start.sh: |
+  {{- .Files.Get "scripts/start.sh" | trim | nindent 2 }}
+read-zone.sh: |
+  {{- .Files.Get "scripts/read-zone.sh" | trim | nindent 2 }}
+{{- end }}

@@ -1,0 +1,54 @@
+{{/* The name of the StatefulSet, and the prefix of all other names. */}}
+{{- define "flotilla.name" -}}
+{{ .Release.Name }}{{ if not (contains "flotilla" .Release.Name) }}-flotilla{{ end }}
+{{- end }}
+
+{{/* The DNS suffix of the release's Services. */}}
+{{- define "flotilla.serviceDomain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* The DNS suffix of the pods, which the headless Service gives them. */}}
+{{- define "flotilla.podDomain" -}}
+{{ include "flotilla.name" . }}-brokers.{{ include "flotilla.serviceDomain" . }}
+{{- end }}
+
+{{- define "flotilla.bootstrap" -}}
+{{ include "flotilla.name" . }}.{{ include "flotilla.serviceDomain" . }}:9092
+{{- end }}
+
+{{- define "flotilla.selector" -}}
+app.kubernetes.io/name: flotilla
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "flotilla.labels" -}}
+{{ include "flotilla.selector" . }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end }}
+
+{{/* The security protocol of all listeners. */}}
+{{- define "flotilla.protocol" -}}
+{{ if .Values.auth.secretName }}SASL_{{ end }}{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
+{{- end }}
+
+{{/* Depends on metadataVoters and never on replicas, so scaling changes no broker's configuration. */}}
+{{- define "flotilla.voters" -}}
+{{- range $id := until (int .Values.metadataVoters) -}}
+{{ if $id }},{{ end }}{{ $id }}@{{ include "flotilla.name" $ }}-{{ $id }}.{{ include "flotilla.podDomain" $ }}:9092
+{{- end }}
+{{- end }}
+
+{{/* pod, node or none. */}}
+{{- define "flotilla.rackSource" -}}
+{{- if ne .Values.rack.source "auto" }}{{ .Values.rack.source }}
+{{- else if semverCompare ">=1.35.0-0" .Capabilities.KubeVersion.Version }}pod
+{{- else }}node
+{{- end }}
+{{- end }}
+
+{{/* Not empty if the console listens beyond loopback, which takes a login over HTTPS. */}}
+{{- define "flotilla.consoleIsServed" -}}
+{{ if and .Values.console.enabled .Values.tls.secretName .Values.auth.secretName }}true{{ end }}
+{{- end }}

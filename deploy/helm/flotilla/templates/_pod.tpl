@@ -1,0 +1,149 @@
+{{/* Parts of the pod template. None may depend on replicas, or scaling would restart every broker. */}}
+
+{{- define "flotilla.placement" -}}
+{{- $selector := dict "matchLabels" (include "flotilla.selector" . | fromYaml) }}
+{{- $sameNode := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector -}}
+topologySpreadConstraints:
+  - topologyKey: topology.kubernetes.io/zone
+    maxSkew: 1
+    whenUnsatisfiable: {{ eq .Values.spread.zones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+    labelSelector:
+      {{- toYaml $selector | nindent 6 }}
+affinity:
+  podAntiAffinity:
+    {{- if eq .Values.spread.nodes "required" }}
+    requiredDuringSchedulingIgnoredDuringExecution:
+      {{- list $sameNode | toYaml | nindent 6 }}
+    {{- else }}
+    preferredDuringSchedulingIgnoredDuringExecution:
+      {{- dict "weight" 100 "podAffinityTerm" $sameNode | list | toYaml | nindent 6 }}
+    {{- end }}
+  {{- with .Values.nodeAffinity }}
+  nodeAffinity:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- range $field := list "nodeSelector" "tolerations" "priorityClassName" }}
+{{- with get $.Values $field }}
+{{ dict $field . | toYaml }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The broker and its commands read the variables that start with FLOTILLA_ or AWS_; scripts/start.sh reads the others. */}}
+{{- define "flotilla.env" -}}
+- name: POD_NAME
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- name: POD_DOMAIN
+  value: {{ include "flotilla.podDomain" . | quote }}
+- name: FLOTILLA_HEAP
+  value: {{ .Values.heap | quote }}
+- name: FLOTILLA_BOOTSTRAP
+  value: "$(POD_NAME).$(POD_DOMAIN):9092"
+- name: FLOTILLA_COMMAND_CONFIG
+  value: /mnt/flotilla/run/client.properties
+{{- with .Values.jvmOptions }}
+- name: FLOTILLA_OPTS
+  value: {{ quote . }}
+{{- end }}
+{{- if ne .Values.rack.source "none" }}
+- name: ZONE_SPREAD
+  value: {{ .Values.spread.zones }}
+{{- end }}
+{{- with .Values.interBroker.secretName }}
+- name: FLOTILLA_INTER_BROKER_SECRET
+  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: secret}}
+- name: FLOTILLA_INTER_BROKER_SECRET_ALTERNATE
+  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: alternate, optional: true}}
+{{- end }}
+{{- if .Values.auth.secretName }}
+- name: ADMIN_USER
+  value: {{ .Values.auth.admin | quote }}
+{{- end }}
+{{- if .Values.external.enabled }}
+- name: EXTERNAL_HOST
+  {{- with .Values.external.host }}
+  value: {{ quote . }}
+  {{- else }}
+  valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+  {{- end }}
+{{- if eq .Values.external.type "NodePort" }}
+- name: FIRST_NODE_PORT
+  value: {{ .Values.external.nodePorts.first | quote }}
+{{- end }}
+{{- end }}
+{{- with $secret := .Values.tieredStorage.secretName }}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+- name: {{ . }}
+  valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: {{ . }}}}
+{{- end }}
+{{- end }}
+{{- with .Values.extraEnv }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{/* No subPath: Kubernetes would not update such a file when its Secret changes. */}}
+{{- define "flotilla.volumeMounts" -}}
+- {name: data, mountPath: /var/lib/flotilla}
+- {name: config, mountPath: /etc/flotilla, readOnly: true}
+- {name: tmp, mountPath: /tmp}
+- {name: run, mountPath: /mnt/flotilla/run}
+{{- if ne .Values.rack.source "none" }}
+- {name: zone, mountPath: /mnt/flotilla/zone, readOnly: true}
+{{- end }}
+{{- if .Values.tls.secretName }}
+- {name: tls, mountPath: /mnt/flotilla/tls, readOnly: true}
+{{- end }}
+{{- if .Values.auth.secretName }}
+- {name: users, mountPath: /mnt/flotilla/users, readOnly: true}
+{{- end }}
+{{- if .Values.tieredStorage.claimName }}
+- {name: tiered, mountPath: {{ trimPrefix "file://" .Values.tieredStorage.url | quote }}}
+{{- end }}
+{{- with .Values.extraVolumeMounts }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- define "flotilla.volumes" -}}
+{{- $rackSource := include "flotilla.rackSource" . -}}
+- name: config
+  configMap: {name: {{ include "flotilla.name" . }}}
+# The JVM unpacks native libraries here.
+- name: tmp
+  emptyDir: {}
+# Holds passwords, so it stays off the node's disk.
+- name: run
+  emptyDir: {medium: Memory, sizeLimit: 4Mi}
+{{- if eq $rackSource "pod" }}
+- name: zone
+  downwardAPI:
+    items:
+      - path: name
+        fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+{{- else if eq $rackSource "node" }}
+- name: zone
+  emptyDir: {}
+# Only the init container mounts this token.
+- name: api
+  projected:
+    sources:
+      - serviceAccountToken: {path: token, expirationSeconds: 600}
+      - configMap: {name: kube-root-ca.crt}
+{{- end }}
+{{- with .Values.tls.secretName }}
+- name: tls
+  secret: {secretName: {{ quote . }}, defaultMode: 0440}
+{{- end }}
+{{- with .Values.auth.secretName }}
+- name: users
+  secret: {secretName: {{ quote . }}, defaultMode: 0440}
+{{- end }}
+{{- with .Values.tieredStorage.claimName }}
+- name: tiered
+  persistentVolumeClaim: {claimName: {{ quote . }}}
+{{- end }}
+{{- with .Values.extraVolumes }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}

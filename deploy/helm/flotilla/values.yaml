@@ -1,0 +1,165 @@
+# docs/kubernetes.md explains how to install, secure, scale and upgrade a release.
+
+image:
+  # Required: where you pushed the image that the project's Dockerfile builds.
+  repository: ""
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Brokers. A broker's id is the number in its pod's name.
+replicas: 3
+# The first so many brokers found the cluster and vote on its metadata: 1, 3 or 5. Fixed at installation.
+metadataVoters: 3
+# The brokers that you have decommissioned. The chart lowers `replicas` only past these.
+decommissioned: []
+
+# Broker properties, with values as in a properties file. They go into a ConfigMap; pass secrets through extraEnv.
+properties: {}
+#  auto.create.topics.enable: false
+
+# In m or g. Network buffers take up to as much again, and the page cache uses the rest of the memory limit.
+heap: 1g
+jvmOptions: ""
+resources:
+  requests:
+    cpu: "1"
+    memory: 3Gi
+  limits:
+    memory: 3Gi
+
+# Each broker's volume claim. Kubernetes does not let an upgrade change these.
+persistence:
+  size: 50Gi
+  # Empty: the default class. It should have volumeBindingMode WaitForFirstConsumer.
+  storageClass: ""
+
+# `required` leaves a pod pending that cannot be placed so; `preferred` places it anyway.
+spread:
+  # Equally many brokers in each zone.
+  zones: required
+  # At most one broker on a node.
+  nodes: required
+
+rack:
+  # How a broker learns its node's zone, which becomes broker.rack.
+  #   pod:  from the label that Kubernetes 1.35 and later copy to the pod
+  #   node: an init container reads the Node; adds a ClusterRole that may get nodes
+  #   auto: pod where Kubernetes is new enough, else node
+  #   none: brokers have no rack
+  source: auto
+  # For `node`: any image with sh, sed and curl.
+  lookupImage: curlimages/curl:8.11.1
+
+# The Secrets below must exist; the chart creates none. An empty name turns the feature off.
+
+interBroker:
+  # Key `secret`, and `alternate` while you change it. Required with tls or auth.
+  secretName: ""
+
+tls:
+  # Keys tls.crt, tls.key and ca.crt. Brokers pick up a renewed certificate without a restart.
+  secretName: ""
+
+auth:
+  # The first SCRAM users: one key for each, with the password as its value.
+  secretName: ""
+  # The super user among them. `flotilla` commands inside a pod log in as this user.
+  admin: admin
+  # Whether other users need ACLs.
+  acls: true
+
+# Access from outside Kubernetes, through one Service for each broker and one to bootstrap.
+external:
+  enabled: false
+  # NodePort or LoadBalancer.
+  type: LoadBalancer
+  # The name that a broker advertises, in which {id} stands for its id: broker-{id}.example.com.
+  # Empty, with NodePort: its node's IP address.
+  host: ""
+  nodePorts:
+    bootstrap: 31090
+    # Broker N gets this port plus N.
+    first: 31100
+  # Of each broker's Service; {id} works here too.
+  annotations: {}
+  bootstrapAnnotations: {}
+  loadBalancerSourceRanges: []
+  # Local preserves the clients' addresses, but a node port then works only on the broker's own node.
+  trafficPolicy: Cluster
+  # Whether to expose brokers that lack TLS or a login.
+  allowInsecure: false
+
+console:
+  # With tls and auth it gets a Service. Otherwise it listens on the pod's loopback, for kubectl port-forward.
+  enabled: false
+  readOnly: false
+  # Further names under which browsers reach it, such as that of an Ingress.
+  allowedHosts: []
+
+tieredStorage:
+  # s3://BUCKET/PREFIX or file:///DIR. Empty: off.
+  url: ""
+  region: ""
+  endpoint: ""
+  # Keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: the pod's own identity; see serviceAccount.
+  secretName: ""
+  # For file:///DIR: a ReadWriteMany claim, which every broker mounts at DIR.
+  claimName: ""
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+
+serviceAccount:
+  annotations: {}
+
+# A broker hands over its leaderships, for 5 s at most by default, and then syncs its logs.
+terminationGracePeriodSeconds: 120
+updateStrategy:
+  type: RollingUpdate
+podDisruptionBudget:
+  enabled: true
+
+# Timing only. The first two ask /health/live, the third /health/ready.
+startupProbe:
+  periodSeconds: 5
+  timeoutSeconds: 5
+  failureThreshold: 60
+livenessProbe:
+  periodSeconds: 10
+  timeoutSeconds: 5
+  failureThreshold: 6
+readinessProbe:
+  periodSeconds: 5
+  timeoutSeconds: 5
+  failureThreshold: 3
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  # Otherwise each start would visit every file of the volume.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+
+clusterDomain: cluster.local
+podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+nodeSelector: {}
+nodeAffinity: {}
+tolerations: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

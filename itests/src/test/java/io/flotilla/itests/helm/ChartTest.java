@@ -1,0 +1,195 @@
+package io.flotilla.itests.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The objects that the chart renders, and the values that it refuses. */
+@Tag("full")
+class ChartTest {
+    private static final String EVERYTHING = """
+            interBroker: {secretName: brokers}
+            tls: {secretName: tls}
+            auth: {secretName: users}
+            external: {enabled: true, host: "broker-{id}.kafka.test", loadBalancerSourceRanges: [10.0.0.0/8]}
+            console: {enabled: true, allowedHosts: [console.test]}
+            tieredStorage: {url: "s3://bucket/prefix", region: eu-west-1, endpoint: "https://s3.test", secretName: s3}
+            serviceMonitor: {enabled: true, labels: {release: prometheus}}
+            serviceAccount: {annotations: {role: brokers}}
+            image: {tag: "1.0", pullSecrets: [registry]}
+            persistence: {storageClass: ssd}
+            podLabels: {team: data}
+            podAnnotations: {owner: data}
+            priorityClassName: high
+            nodeSelector: {disk: ssd}
+            tolerations: [{key: dedicated, operator: Exists}]
+            jvmOptions: -Xss1m
+            extraEnv: [{name: TZ, value: UTC}]
+            extraVolumes: [{name: extra, emptyDir: {}}]
+            extraVolumeMounts: [{name: extra, mountPath: /extra}]
+            """;
+
+    private final Chart chart = Chart.load();
+
+    @Test
+    void passesLint() {
+        chart.lint("");
+        chart.onKubernetes("1.27.0").lint(EVERYTHING);
+    }
+
+    @Test
+    void rendersTheManualsValues() throws IOException {
+        List<String> examples = Pattern.compile("(?s)```yaml\n(.*?)```")
+                .matcher(Files.readString(Path.of("../docs/kubernetes.md")))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        assertThat(chart.render(String.join("", examples)).all("Service")).hasSize(7);
+    }
+
+    @Test
+    void runsTheImageOfThisRelease() throws IOException {
+        String version = new YAMLMapper()
+                .readTree(Chart.SOURCE.resolve("Chart.yaml").toFile())
+                .get("appVersion")
+                .asText();
+        assertThat(Files.readString(Path.of("../pom.xml"))).contains("\n  <version>" + version + "</version>");
+        assertThat(chart.render("").container().get("image").asText()).isEqualTo("flotilla:" + version);
+    }
+
+    @Test
+    void brokersStartTogetherAndLeaveOneAtATime() throws IOException {
+        Manifest manifest = chart.render("replicas: 9");
+        JsonNode spec = manifest.statefulSet().get("spec");
+        JsonNode headless = manifest.get("Service", spec.get("serviceName").asText());
+        JsonNode budget = manifest.get("PodDisruptionBudget", "flotilla");
+
+        assertThat(spec.get("podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(headless.at("/spec/clusterIP").asText()).isEqualTo("None");
+        assertThat(headless.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
+        assertThat(budget.at("/spec/maxUnavailable").asInt()).isOne();
+        assertThat(budget.at("/spec/selector")).isEqualTo(spec.get("selector"));
+        assertThat(manifest.podSpec().findValues("labelSelector")).hasSize(2).containsOnly(spec.get("selector"));
+    }
+
+    @Test
+    void scalingChangesNeitherVotersNorPods() throws IOException {
+        Manifest three = chart.render(EVERYTHING);
+        Manifest seven = chart.upgrading(three).render(EVERYTHING + "replicas: 7");
+
+        assertThat(seven.all("ConfigMap")).isEqualTo(three.all("ConfigMap"));
+        assertThat(template(seven)).isEqualTo(template(three));
+        assertThat(seven.all("Service")).hasSize(three.all("Service").size() + 4);
+    }
+
+    @Test
+    void aChangedPropertyRestartsThePods() throws IOException {
+        Manifest changed = chart.render("properties: {log.segment.bytes: 536870912, logging.format: json}");
+
+        assertThat(changed.file("server.properties").lines())
+                .contains("log.segment.bytes=536870912", "logging.format=json");
+        assertThat(template(changed)).isNotEqualTo(template(chart.render("")));
+    }
+
+    @Test
+    void onlyAnOldKubernetesNeedsTheRightToReadNodes() throws IOException {
+        Manifest recent = chart.render("");
+        assertThat(recent.all("ClusterRole")).isEmpty();
+        assertThat(recent.podSpec().has("initContainers")).isFalse();
+
+        Manifest old = chart.onKubernetes("1.34.2-eks-1").render("");
+        assertThat(old.all("ClusterRole").get(0).get("rules"))
+                .hasToString("[{\"apiGroups\":[\"\"],\"resources\":[\"nodes\"],\"verbs\":[\"get\"]}]");
+        assertThat(old.podSpec().at("/initContainers/0/volumeMounts").findValuesAsText("name"))
+                .contains("api", "zone");
+        assertThat(old.container().get("volumeMounts").findValuesAsText("name")).doesNotContain("api");
+        assertThat(old.podSpec().get("automountServiceAccountToken").asBoolean(true))
+                .isFalse();
+    }
+
+    @Test
+    void noContainerHasPrivileges() throws IOException {
+        JsonNode pod = chart.onKubernetes("1.27.0").render(EVERYTHING).podSpec();
+
+        assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
+        assertThat(List.of(pod.at("/initContainers/0/securityContext"), pod.at("/containers/0/securityContext")))
+                .containsOnly(new YAMLMapper().readTree("""
+                        {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}"""));
+    }
+
+    @Test
+    void s3CredentialsComeFromTheirSecret() throws IOException {
+        Manifest manifest = chart.render(EVERYTHING);
+
+        for (String key : List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")) {
+            assertThat(Manifest.named(manifest.container().get("env"), key).at("/valueFrom/secretKeyRef"))
+                    .hasToString("{\"name\":\"s3\",\"key\":\"" + key + "\"}");
+        }
+        assertThat(manifest.file("server.properties").lines())
+                .contains("remote.storage.url=s3://bucket/prefix", "remote.storage.s3.endpoint=https://s3.test");
+    }
+
+    @Test
+    void prometheusScrapesEachBrokerOnce() throws IOException {
+        Manifest manifest = chart.render(EVERYTHING);
+        JsonNode monitor = manifest.get("ServiceMonitor", "flotilla").get("spec");
+
+        assertThat(manifest.all("Service"))
+                .filteredOn(service -> service.at("/metadata/labels")
+                        .properties()
+                        .containsAll(monitor.at("/selector/matchLabels").properties()))
+                .singleElement()
+                .satisfies(service -> assertThat(service.at("/spec/ports").findValues("name"))
+                        .contains(monitor.at("/endpoints/0/port")));
+        assertThat(monitor.findValuesAsText("replacement")).containsExactly("flotilla/streams/flotilla");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image: {repository: ""}                                 | Build the image
+            replica: 3                                              | replica
+            metadataVoters: 2                                       | metadataVoters
+            replicas: 1                                             | needs metadataVoters=1
+            heap: 2g                                                | less than twice the heap
+            terminationGracePeriodSeconds: 10                       | Set it to 30 or more
+            decommissioned: [2]                                     | delete the claim data-flotilla-2
+            tls: {secretName: tls}                                  | set interBroker.secretName
+            properties: {controller.quorum.voters: x}               | The chart sets controller.quorum.voters
+            properties: {ssl.key.password: x}                       | add FLOTILLA_SSL_KEY_PASSWORD
+            properties: {num: {partitions: 3}}                      | escape the dots
+            external: {enabled: true, type: NodePort}               | without TLS or without a login
+            external: {enabled: true, allowInsecure: true}          | broker-{id}.example.com
+            external: {enabled: true, allowInsecure: true, type: NodePort, nodePorts: {first: 31089}} | port of broker 1
+            tieredStorage: {secretName: s3}                         | Set tieredStorage.url
+            tieredStorage: {url: "file:///history"}                 | ReadWriteMany
+            """)
+    void refusesValuesThatCannotWork(String values, String message) {
+        assertThat(chart.refusal(values)).contains(message);
+    }
+
+    @Test
+    void refusesUpgradesThatWouldHarmTheCluster() throws IOException {
+        Chart upgrade = chart.upgrading(chart.render("replicas: 5"));
+        String tls = "replicas: 5\ntls: {secretName: tls}\ninterBroker: {secretName: brokers}\n";
+
+        assertThat(upgrade.refusal("{replicas: 5, metadataVoters: 5}")).contains("Set metadataVoters");
+        assertThat(upgrade.refusal("decommissioned: [4]")).contains("flotilla broker decommission 3");
+        assertThat(upgrade.refusal(tls)).contains("The brokers speak PLAINTEXT");
+        upgrade.render("decommissioned: [3, 4]");
+        upgrade.render(tls + "updateStrategy: {type: OnDelete}");
+    }
+
+    private static JsonNode template(Manifest manifest) {
+        return manifest.statefulSet().at("/spec/template");
+    }
+}
