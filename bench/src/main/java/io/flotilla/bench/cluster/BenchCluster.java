@@ -147,7 +147,8 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    private void startBrokers() throws IOException {
+    /** Starts all brokers on what they have stored; returns when they serve. */
+    public void startBrokers() throws IOException {
         int programsNeeded = system.isStandIn() ? 1 : BROKERS;
         for (int id = 1; id <= programsNeeded; id++) {
             List<String> command = new ArrayList<>(List.of(OwnSession.program()));
@@ -312,19 +313,14 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Stops all brokers in good order and starts them again on what they have stored; returns when they serve. */
-    public void restart() throws IOException {
-        stopBrokers();
-        startBrokers();
-    }
-
     /** Kills the last broker with SIGKILL and returns its id. */
     public int killLastBroker() {
         brokers.get(BROKERS - 1).destroyForcibly();
         return BROKERS;
     }
 
-    private void stopBrokers() {
+    /** Stops all brokers cleanly. */
+    public void stopBrokers() {
         admin.close();
         brokers.forEach(Process::destroy);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);

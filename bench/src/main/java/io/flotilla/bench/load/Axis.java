@@ -32,7 +32,8 @@ public enum Axis {
             Latency.Steady steady = Latency.steadily(target, TOPIC, new Sending(1024, 2_000, 5, 16_384));
             double residentMb = target.cluster().residentMbPerBroker();
             begin = System.nanoTime();
-            target.cluster().restart();
+            target.cluster().stopBrokers();
+            target.cluster().startBrokers();
             target.cluster().leaders().await(TOPIC);
             return Map.of(
                     "mb_s", mbPerSecond,

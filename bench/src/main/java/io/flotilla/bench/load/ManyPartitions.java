@@ -15,6 +15,7 @@ final class ManyPartitions {
     static final List<Metric> RESTART_METRICS = List.of(
             Metric.less("led_s", "s").withTarget(8),
             Metric.less("restart_s", "s").withTarget(10),
+            Metric.less("stop_s", "s of restart_s"),
             Metric.less("open_files", "per broker"),
             Metric.less("heap_kb_per_replica", "KiB"));
 
@@ -27,6 +28,11 @@ final class ManyPartitions {
 
     private static final int PARTITIONS_PER_TOPIC = 1_000;
     private static final int IDLE_SECONDS = 20;
+
+    /** For the last replicas to open, and for brokers to close the files that they no longer write. */
+    private static final int SETTLE_SECONDS = 35;
+
+    private static final int SETTLE_SECONDS_PER_TOPIC = 1;
 
     private final Target target;
     private final BenchCluster cluster;
@@ -46,7 +52,9 @@ final class ManyPartitions {
         ManyPartitions many = new ManyPartitions(target, partitions);
         many.create();
         Stopwatch restart = new Stopwatch();
-        many.cluster.restart();
+        many.cluster.stopBrokers();
+        many.figures.put("stop_s", restart.seconds());
+        many.cluster.startBrokers();
         many.topics.forEach(many.cluster.leaders()::await);
         many.figures.put("restart_s", restart.seconds());
         return many.figures;
@@ -72,7 +80,7 @@ final class ManyPartitions {
         topics.forEach(topic -> cluster.requestTopic(topic, PARTITIONS_PER_TOPIC));
         topics.forEach(cluster.leaders()::await);
         figures.put("led_s", creation.seconds());
-        Idle.sleep(target.seconds(IDLE_SECONDS, 2));
+        Idle.sleep(target.seconds(SETTLE_SECONDS + SETTLE_SECONDS_PER_TOPIC * topics.size(), 2));
         double replicas = topics.size() * PARTITIONS_PER_TOPIC;
         figures.put("heap_kb_per_replica", (target.programs().liveHeapBytes(pid) - heapBefore) / replicas / 1024);
         figures.put("open_files", (double) ProcessFigures.openFiles(pid));

@@ -115,7 +115,7 @@ public enum Workload {
             "event_loops",
             "one broker with two event loops against one, on memory disks, fed from inside its process",
             EventLoopsLoad.METRICS,
-            target -> target.runAlone(EventLoopsLoad.class, 300, target.seconds(8, 1), target.seconds(20, 1))),
+            target -> target.runAlone(EventLoopsLoad.class, 300, target.seconds(8, 1), target.seconds(60, 1))),
     IDLE_1000(
             "idle_1000",
             "1,000 partitions created and left alone",
