@@ -168,6 +168,7 @@ final class BrokerParts {
                 new ReplicaOpener(
                         nodeId,
                         config.get(BrokerProperties.RAFT_LEASE_MS),
+                        config.get(BrokerProperties.NUM_IO_THREADS),
                         shards,
                         environment,
                         assignments,

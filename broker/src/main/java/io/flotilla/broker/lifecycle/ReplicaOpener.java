@@ -70,15 +70,18 @@ public final class ReplicaOpener {
     private final Rules rules;
     private final PeerCopies peers;
     private final RestoredLogs restoredLogs;
+    private final OpeningQueue queue;
     private final OpeningProgress progress = new OpeningProgress();
 
     /**
      * @param nodeId of this broker
      * @param leaseMs {@code raft.lease.ms}
+     * @param threads {@code num.io.threads}
      */
     public ReplicaOpener(
             int nodeId,
             long leaseMs,
+            int threads,
             Shards shards,
             Environment environment,
             Assignments assignments,
@@ -92,6 +95,7 @@ public final class ReplicaOpener {
         this.rules = rules;
         this.peers = peers;
         this.restoredLogs = new RestoredLogs(environment);
+        this.queue = new OpeningQueue(environment.scheduler().blocking(), threads);
     }
 
     /** The files of a replica cannot be trusted; they are left as they are. */
@@ -126,12 +130,13 @@ public final class ReplicaOpener {
             PartitionId id,
             LogId logId,
             LogDirectory directory,
+            OpeningQueue.Priority priority,
             JoiningTerms terms,
             TopicConfig config,
             List<ReplicaListener> listeners,
             OpeningOwner owner) {
         Shard shard = shards.shardOf(id);
-        Executor blocking = environment.scheduler().blocking();
+        Executor blocking = queue.at(priority);
         progress.begin();
         RepairBeforeOpening opening = new RepairBeforeOpening(
                 logId, directory, () -> openLog(logId, directory, terms, config), peers, blocking, shard.loop(), owner);

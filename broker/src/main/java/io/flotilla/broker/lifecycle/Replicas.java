@@ -5,6 +5,7 @@ import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.lifecycle.OpeningQueue.Priority;
 import io.flotilla.broker.lifecycle.ReplicaSlots.Slot;
 import io.flotilla.broker.lifecycle.WantedTopics.Wanted;
 import io.flotilla.broker.membership.Goal;
@@ -23,7 +24,6 @@ import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -191,11 +191,9 @@ public final class Replicas {
         }
         applied = image;
         beginning = Beginning.of(nodeId, image, deletedUntil);
-        List<Runnable> spares = new ArrayList<>();
         for (TopicInfo topic : image.topics()) {
-            apply(new Wanted(topic, configs.apply(topic, image)), spares);
+            apply(new Wanted(topic, configs.apply(topic, image)));
         }
-        spares.forEach(Runnable::run);
         obstacles.removeIf(id -> !slots.contains(id) && !isWanted(id));
     }
 
@@ -206,8 +204,7 @@ public final class Replicas {
                 && directories.working().findAny().isPresent();
     }
 
-    /** @param spares collects the openings that may wait, so that partitions get their majorities, and leaders, first */
-    private void apply(Wanted now, List<Runnable> spares) {
+    private void apply(Wanted now) {
         TopicInfo topic = now.topic();
         boolean isChanged = wanted.put(now);
         for (int partition = 0; partition < topic.partitions(); partition++) {
@@ -220,19 +217,10 @@ public final class Replicas {
                 if (isChanged) {
                     pass(now, id, replica);
                 }
-            } else if (slots.contains(id)) {
-                continue;
-            } else if (isSpare(now.assignment(id))) {
-                spares.add(() -> open(now, id));
-            } else {
+            } else if (!slots.contains(id)) {
                 open(now, id);
             }
         }
-    }
-
-    /** Whether the replicas listed before this broker's are a majority. */
-    private boolean isSpare(Assignment assignment) {
-        return assignment.replicas().indexOf(nodeId) > assignment.replicas().size() / 2;
     }
 
     private void open(Wanted now, PartitionId id) {
@@ -280,10 +268,21 @@ public final class Replicas {
             obstacles.put(id, "no log directory works", null);
             return CompletableFuture.failedFuture(new IllegalStateException("no log directory works"));
         }
+        Assignment assignment = wanted.assignment(id);
+        Priority priority = assignment == null
+                ? Priority.INTERNAL
+                : Priority.of(nodeId, assignment, terms.options().internal());
         AtomicBoolean isWanted = new AtomicBoolean(true);
         CompletableFuture<Replica> opened = slots.free(logId)
                 .thenCompose(nothing -> opener.open(
-                        id, logId, directory, terms, joining.config(), listeners.apply(logId), wanted(id, isWanted)))
+                        id,
+                        logId,
+                        directory,
+                        priority,
+                        terms,
+                        joining.config(),
+                        listeners.apply(logId),
+                        wanted(id, isWanted)))
                 .whenComplete((replica, failure) -> {
                     if (failure == null) {
                         opened(id, replica);

@@ -1,0 +1,73 @@
+package io.flotilla.broker.lifecycle;
+
+import io.flotilla.broker.metadata.Assignment;
+import java.util.Comparator;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Orders the disk work of opening replicas, and hands it to the blocking pool a few tasks at a time. Thousands of tasks in the pool's
+ * own queue would hold up reads, those of the cluster metadata too, until the last replica is open. Thread-safe.
+ */
+@NullMarked
+final class OpeningQueue {
+    /** Which replicas open first. */
+    enum Priority {
+        /** Of an internal topic: all clients may depend on it. */
+        INTERNAL,
+        /** Among the first majority in its partition's assignment, so the partition needs it to get a leader soon. */
+        MAJORITY,
+        SPARE;
+
+        static Priority of(int nodeId, Assignment assignment, boolean internal) {
+            if (internal) {
+                return INTERNAL;
+            }
+            return assignment.replicas().indexOf(nodeId)
+                            <= assignment.replicas().size() / 2
+                    ? MAJORITY
+                    : SPARE;
+        }
+    }
+
+    private record Task(Priority priority, long number, Runnable work) {}
+
+    private final Executor pool;
+    private final int threads;
+    private final Queue<Task> waiting =
+            new PriorityBlockingQueue<>(16, Comparator.comparing(Task::priority).thenComparingLong(Task::number));
+    private final AtomicLong numbers = new AtomicLong();
+
+    /** Tasks that wait or run. */
+    private final AtomicInteger unfinished = new AtomicInteger();
+
+    /** @param threads the most tasks that are in the pool at a time */
+    OpeningQueue(Executor pool, int threads) {
+        this.pool = pool;
+        this.threads = threads;
+    }
+
+    /** Runs tasks after those of a higher priority, and otherwise in their order. */
+    Executor at(Priority priority) {
+        return work -> {
+            waiting.add(new Task(priority, numbers.getAndIncrement(), work));
+            if (unfinished.incrementAndGet() <= threads) {
+                pool.execute(this::runNext);
+            }
+        };
+    }
+
+    private void runNext() {
+        try {
+            waiting.remove().work().run();
+        } finally {
+            if (unfinished.decrementAndGet() >= threads) {
+                pool.execute(this::runNext);
+            }
+        }
+    }
+}
