@@ -131,7 +131,8 @@ class FaultsTest {
     void acknowledgedRecordsSurviveAPowerLoss(@EmbeddedFlotilla(brokers = 3, topics = TOPIC) FlotillaCluster cluster)
             throws Exception {
         // Otherwise the client forgets its metadata once no broker is left, and send blocks.
-        try (var producer = Clients.of(cluster).with("metadata.recovery.strategy", "none").producer()) {
+        try (var producer =
+                Clients.of(cluster).with("metadata.recovery.strategy", "none").producer()) {
             producer.send(record("before")).get();
             cluster.losePower();
             Future<RecordMetadata> waiting = producer.send(record("during"));
