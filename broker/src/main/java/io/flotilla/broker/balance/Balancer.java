@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the planner's moves while this broker leads the cluster metadata. Each round plans from the current state and
- * remembers nothing, so a new metadata leader simply continues. On the metadata loop.
+ * Carries out the planner's moves while this broker leads the cluster metadata. Each round plans from the current state
+ * alone, so a new metadata leader simply continues. On the metadata loop.
  */
 @NullMarked
 public final class Balancer {
@@ -51,6 +51,11 @@ public final class Balancer {
     private final PeriodicTask ticks;
     private long idleMs;
     private volatile Round last = Round.NONE;
+
+    /** A round and everything that it was planned from. */
+    private record Planned(Situation.Inputs inputs, boolean balanceReplicas, int imbalancePercent, Round round) {}
+
+    private volatile @Nullable Planned planned;
 
     /** @param metadataLog this broker's replica of the cluster metadata, once it is open */
     public Balancer(
@@ -92,6 +97,7 @@ public final class Balancer {
         if (log == null || !log.isLeading()) {
             transfers.clear();
             last = Round.NONE;
+            planned = null;
             return DONE;
         }
         MetadataImage image = observer.image();
@@ -125,9 +131,24 @@ public final class Balancer {
         CompletableFuture<Usage> usage = urgent || balanceReplicas || !gone.isEmpty()
                 ? observer.usage(urgent ? BUSY_USAGE_AGE_MS : CHECKS_PER_SURVEY * settings.checkMs())
                 : CompletableFuture.completedFuture(Usage.NONE);
-        return observer.compute(usage, gone, situation -> Round.plan(situation, balanceReplicas, imbalancePercent))
+        return observer.compute(usage, gone, situation -> plan(situation, balanceReplicas, imbalancePercent))
                 .thenComposeAsync(round -> carryOut(round, requested), loop)
                 .thenComposeAsync(nothing -> urgent || !gone.isEmpty() ? retire(log, gone) : DONE, loop);
+    }
+
+    /** Planning looks at every partition, so the last result stands while nothing has changed. On a blocking thread. */
+    private Round plan(Situation situation, boolean balanceReplicas, int imbalancePercent) {
+        Situation.Inputs inputs = situation.inputs();
+        Planned before = planned;
+        if (before != null
+                && before.inputs().equals(inputs)
+                && before.balanceReplicas() == balanceReplicas
+                && before.imbalancePercent() == imbalancePercent) {
+            return before.round();
+        }
+        Round round = Round.plan(situation, balanceReplicas, imbalancePercent);
+        planned = new Planned(inputs, balanceReplicas, imbalancePercent, round);
+        return round;
     }
 
     private CompletableFuture<Void> carryOut(Round round, boolean requested) {

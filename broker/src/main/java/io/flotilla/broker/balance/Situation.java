@@ -25,6 +25,20 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Situation(ClusterView view, MetadataImage image, BalanceSettings settings, Usage usage, Set<Integer> gone) {
+    /** Equal inputs give equal plans. Images and usages are equal only to themselves. */
+    record Inputs(
+            MetadataImage image,
+            long announcements,
+            List<BrokerInfo> alive,
+            BalanceSettings settings,
+            Usage usage,
+            Set<Integer> gone) {}
+
+    /** Identifies this situation without visiting the partitions. Take it before planning, for the view keeps changing. */
+    Inputs inputs() {
+        return new Inputs(image, view.announcements(), view.aliveBrokers(image), settings, usage, gone);
+    }
+
     /** The planner's input; with {@code unpin}, as if no partition were pinned. */
     ClusterLoad load(boolean unpin) {
         List<PartitionLoad> partitions = new ArrayList<>();

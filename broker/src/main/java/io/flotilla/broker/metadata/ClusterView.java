@@ -49,6 +49,11 @@ public final class ClusterView {
         return cache.image();
     }
 
+    /** See {@link Leaders#announcements}. */
+    public long announcements() {
+        return leaders.announcements();
+    }
+
     public boolean isAlive(int brokerId) {
         return brokerId == self.id() || liveness.isAlive(brokerId);
     }

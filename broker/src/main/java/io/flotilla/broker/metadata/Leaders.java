@@ -5,6 +5,7 @@ import io.flotilla.raft.quorum.NodeSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * What brokers have announced of partitions: leaders, their in-sync replicas, and offline replicas. Announcements of different brokers
@@ -17,6 +18,8 @@ public final class Leaders implements LeaderTable {
     private final ConcurrentHashMap<PartitionId, NodeSet> offline = new ConcurrentHashMap<>();
     /** Topics of partitions that were new here, until somebody finds them in the metadata. */
     private final Set<UUID> newTopics = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong announcements = new AtomicLong();
 
     /**
      * The newest known term of a partition.
@@ -64,7 +67,9 @@ public final class Leaders implements LeaderTable {
         if (!leaders.containsKey(partition) && !partition.equals(PartitionId.METADATA)) {
             newTopics.add(partition.topicId());
         }
-        return leaders.merge(partition, announced, Leaders::newer) == announced;
+        boolean isNews = leaders.merge(partition, announced, Leaders::newer) == announced;
+        announcements.incrementAndGet();
+        return isNews;
     }
 
     private static Leadership newer(Leadership old, Leadership fresh) {
@@ -78,6 +83,7 @@ public final class Leaders implements LeaderTable {
                 partition,
                 (id, known) ->
                         known.leader().brokerId() == brokerId ? new Leadership(known.leader(), NodeSet.EMPTY) : known);
+        announcements.incrementAndGet();
     }
 
     /** Notes whether a broker's replica of a partition is offline. */
@@ -87,6 +93,12 @@ public final class Leaders implements LeaderTable {
             NodeSet now = isOffline ? before.with(brokerId) : before.without(brokerId);
             return now.isEmpty() ? null : now;
         });
+        announcements.incrementAndGet();
+    }
+
+    /** Counts the announcements that have taken effect. While it stays the same, so does what is known of existing partitions. */
+    public long announcements() {
+        return announcements.get();
     }
 
     /** Withdraws everything that a broker announced of other partitions than these. */
