@@ -1,9 +1,13 @@
 package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.log.fs.FileSystem.Access;
+import io.flotilla.log.fs.TooManyOpenFilesException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.Losses;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,6 +85,23 @@ class IdleLogTest {
         fixture.disk.powerLoss(new Random(1));
         assertThat(fixture.open().lastIndex()).isEqualTo(1);
         fixture.close();
+    }
+
+    @Test
+    void aRecoveryThatWasInterruptedSyncsWhenItIsRetried() throws IOException {
+        fixture.close();
+        fixture.disk.open(fixture.path().resolve("left.tmp"), Access.WRITE).close();
+        fixture.disk.setFaults((operation, path) -> {
+            if (operation == Operation.SYNC_DIRECTORY && path.equals(fixture.path())) {
+                throw new TooManyOpenFilesException(path, null);
+            }
+        });
+        assertThatThrownBy(fixture::tryOpen).isInstanceOf(TooManyOpenFilesException.class);
+
+        countSyncs();
+        fixture.directory.openLog(LogFixture.ID, new byte[] {42}, fixture.config, 0, Losses.REFUSED);
+        assertThat(synced).contains(fixture.path());
+        fixture.kill();
     }
 
     @Test

@@ -76,7 +76,7 @@ final class OpenLogs {
     /** Logs whose commit mark may be ahead of the journal's. */
     private final Queue<PartitionLog> marked = new ConcurrentLinkedQueue<>();
 
-    /** Directories of logs that were closed without a last sync, and are neither reopened nor gone. */
+    /** Logs that are not open and may have unsynced changes, from a close without a last sync or an unfinished recovery. */
     private final Set<String> unsynced = ConcurrentHashMap.newKeySet();
 
     OpenLogs(
@@ -263,7 +263,9 @@ final class OpenLogs {
 
     private OpenResult recover(Request request, Recovery recovery, HardStateJournal journal) throws IOException {
         String name = request.id().directoryName();
-        Recovery.Outcome outcome = recovery.run(request.initialConfiguration(), request.isCheckedInFull());
+        boolean isFirstAttempt = unsynced.add(name);
+        Recovery.Outcome outcome =
+                recovery.run(request.initialConfiguration(), request.isCheckedInFull(), isFirstAttempt);
         if (outcome instanceof Recovery.Outcome.Damaged damaged) {
             LOG.error("Log {} is corrupt: {}", name, damaged.damage());
             return new OpenResult.Damaged(damaged.damage(), damaged.spot(), damaged.remains());

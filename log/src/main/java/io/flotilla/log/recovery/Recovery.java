@@ -72,6 +72,9 @@ public final class Recovery {
     private LogState state;
     private long commitMark;
     private boolean isFromOlderSnapshot;
+
+    /** The files were durable as they were found. */
+    private boolean isSynced;
     /** A snapshot of the log before a damaged segment, which those on the disk are to give way to; or null. */
     private byte[] earlier;
 
@@ -112,8 +115,11 @@ public final class Recovery {
      *
      * @param initialConfiguration the group's, used only if no snapshot can be read, or all of the log is checked
      * @param isCheckedInFull whether all of the log is checked, not only what came after its newest snapshot
+     * @param isFirstAttempt whether nothing has touched the files since the last stop
      */
-    public Outcome run(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
+    public Outcome run(byte[] initialConfiguration, boolean isCheckedInFull, boolean isFirstAttempt)
+            throws IOException {
+        isSynced = isFirstAttempt && lastStop == LastStop.CLEAN;
         names = logFiles.names();
         present = SegmentFiles.numbers(names, SegmentFiles.LOG);
         List<Snapshot> snapshots = snapshots(initialConfiguration, isCheckedInFull);
@@ -430,7 +436,7 @@ public final class Recovery {
 
     /** A clean stop has synced everything, so only what recovery changes would need a sync. */
     private boolean isUnchangedSinceCleanStop() {
-        return lastStop == LastStop.CLEAN
+        return isSynced
                 && losses != Losses.ACCEPTED
                 && notes.isEmpty()
                 && closed.isEmpty()
