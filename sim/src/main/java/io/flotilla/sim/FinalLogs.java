@@ -69,6 +69,15 @@ final class FinalLogs {
         }
     }
 
+    /** Each replica rolls its own segments, so a follower may keep entries that its leader has dropped and no longer scrubs. */
+    private boolean isBeforeLeadersLog(PartitionId id, long index) {
+        return cluster.all().stream()
+                .map(broker -> broker.broker().replicas().get(id))
+                .anyMatch(replica -> replica != null
+                        && replica.isLeading()
+                        && index < replica.log().firstIndex());
+    }
+
     boolean isDone() {
         return reading == 0;
     }
@@ -110,8 +119,11 @@ final class FinalLogs {
                     add(batches.bytes(), log::abortedTransactions, records);
                     batches.bytes().release();
                     readFrom(batches.lastIndex() + 1);
-                } else if (result instanceof ReadResult.Damaged) {
-                    // The scrub finds it too, and has it repaired.
+                } else if (result instanceof ReadResult.Damaged damaged) {
+                    // The scrub must find it unaided, unless it is out of the scrub's range.
+                    if (isBeforeLeadersLog(replica.id(), index)) {
+                        replica.damaged(damaged.damage());
+                    }
                     replica.loop().schedule(() -> readFrom(index), LOOK_AGAIN_MS);
                 } else if (result instanceof ReadResult.OutOfRange && index < log.firstIndex()) {
                     readFrom(index);
