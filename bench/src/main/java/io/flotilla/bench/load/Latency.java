@@ -12,6 +12,7 @@ final class Latency {
     private static final int RECORD_BYTES = 1024;
     private static final int TIMEOUT_SECONDS = 900;
     private static final int MAX_WARM_UP_SECONDS = 30;
+    private static final int MAX_SERVICES_WARM_UP_SECONDS = 60;
     private static final int WARM_UP_SECONDS = 10;
     private static final int SECONDS = 30;
     private static final long END_TO_END_RECORDS = 10_000;
@@ -52,7 +53,7 @@ final class Latency {
                 TIMEOUT_SECONDS,
                 target.jvms(),
                 target.scaled(SECONDS, 2),
-                target.seconds(MAX_WARM_UP_SECONDS, 1));
+                target.seconds(MAX_SERVICES_WARM_UP_SECONDS, 1));
     }
 
     /** What came of a steady rate after a warm-up. */

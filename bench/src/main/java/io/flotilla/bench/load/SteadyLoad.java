@@ -22,8 +22,8 @@ public final class SteadyLoad {
     /** A cluster sustains a rate if it acknowledges at least this share of it. */
     private static final double SUSTAINED = 0.95;
 
-    /** Lower than {@link #SUSTAINED}, so that one stall at the end of a step does not end the curve. */
-    private static final double SATURATED = 0.85;
+    /** More than one, so that a single stall at the end of a step does not end the curve. */
+    private static final int FAILED_STEPS_TO_SATURATE = 2;
 
     private final PacedProducer producer;
     private final Jvms jvms;
@@ -55,12 +55,14 @@ public final class SteadyLoad {
 
     private Map<String, Double> curve() throws ExecutionException {
         Map<String, Double> figures = new LinkedHashMap<>();
+        int failedInARow = 0;
         for (int rate : LatencyCurve.RATES) {
             Step step = step(rate);
             step.figures().forEach((name, value) -> figures.put(LatencyCurve.key(name, rate), value));
             if (step.acknowledgedShare() >= SUSTAINED) {
                 figures.put(LatencyCurve.HIGHEST_RATE, (double) rate);
-            } else if (step.acknowledgedShare() < SATURATED) {
+                failedInARow = 0;
+            } else if (++failedInARow == FAILED_STEPS_TO_SATURATE) {
                 break;
             }
         }
@@ -83,6 +85,7 @@ public final class SteadyLoad {
         figures.put("p99.9_ms", ConnectionLoad.quantile(latencies, 0.999));
         figures.put("settled_max_ms", ConnectionLoad.quantile(latencies, 1));
         figures.put("cpu_s_per_gb", (jvms.cpuSeconds() - cpuBefore) / gigabytes);
+        figures.put("acknowledged_share", share);
         return new Step(share, figures);
     }
 }

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** The latency curves of a comparison, as a picture and as a table. */
@@ -48,18 +50,16 @@ public final class LatencyReport {
 
     /** The highest rate of each system, and the quantiles at a quarter, half and all of the highest rate of Kafka or else the first system. */
     public Rows table() {
-        Map<String, List<Metric>> rows = new LinkedHashMap<>();
         List<Metric> metrics = new ArrayList<>(Workload.LATENCY_CURVE.metrics());
         SystemUnderTest reference = systems.contains(SystemUnderTest.KAFKA) ? SystemUnderTest.KAFKA : systems.get(0);
-        int highest = figures(comparison, reference, LatencyCurve.HIGHEST_RATE).stream()
+        OptionalInt highest = figures(comparison, reference, LatencyCurve.HIGHEST_RATE).stream()
                 .mapToInt(Double::intValue)
-                .min()
-                .orElse(0);
-        for (int rate : List.of(highest / 4, highest / 2, highest)) {
-            QUANTILES.forEach(quantile -> metrics.add(quantile.withKey(LatencyCurve.key(quantile.key(), rate))));
-        }
-        rows.put(Workload.LATENCY_CURVE.option(), metrics);
-        return ComparisonTable.of(comparison, systems, rows);
+                .min();
+        highest.stream()
+                .flatMap(rate -> IntStream.of(rate / 4, rate / 2, rate))
+                .forEach(rate -> QUANTILES.forEach(
+                        quantile -> metrics.add(quantile.withKey(LatencyCurve.key(quantile.key(), rate)))));
+        return ComparisonTable.of(comparison, systems, Map.of(Workload.LATENCY_CURVE.option(), metrics));
     }
 
     private static SortedMap<Double, Double> curve(Comparison comparison, SystemUnderTest system, String figure) {
