@@ -6,6 +6,7 @@ import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
 import io.flotilla.raft.quorum.Configuration;
 import java.util.Collection;
+import java.util.Collections;
 
 /**
  * How a replica takes part in its group when its log is opened.
@@ -26,7 +27,9 @@ record JoiningTerms(
 
     /** Of the cluster metadata, with these voters if there is no log yet; none where they are to be learnt from a leader. */
     static JoiningTerms ofMetadata(int nodeId, Collection<Integer> voters) {
-        FirstElection first = voters.size() == 1 ? FirstElection.STAND : FirstElection.AS_ALWAYS;
+        // The others do not hold back: in a new cluster, the lowest voter may well start last.
+        boolean isLowest = !voters.isEmpty() && Collections.min(voters) == nodeId;
+        FirstElection first = isLowest ? FirstElection.STAND : FirstElection.AS_ALWAYS;
         Configuration initial = voters.isEmpty()
                 ? Configuration.NONE
                 : Configuration.of(voters.stream().mapToInt(Integer::intValue).toArray());
