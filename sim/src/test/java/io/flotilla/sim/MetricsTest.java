@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -94,6 +95,11 @@ class MetricsTest {
         assertThat(response.topics().get(0).partitions().get(0).errorCode()).isZero();
     }
 
+    /** Times are reported in whole seconds, so a difference depends on where in a second the cluster became ready. */
+    private static Consumer<Long> about(long seconds) {
+        return actual -> assertThat(actual).isBetween(seconds - 1, seconds + 1);
+    }
+
     private long nowMs() throws IOException {
         return scrape(2).get("flotilla_group_lag_timestamp_seconds") * 1_000;
     }
@@ -105,11 +111,11 @@ class MetricsTest {
         produce(4, nowMs - 600_000);
         produce(4, nowMs - 60_000);
         commit("g", 1);
-        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 3L).containsEntry(LAG_SECONDS, 601L);
+        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 3L).hasEntrySatisfying(LAG_SECONDS, about(601));
         cluster.run(9_000);
-        assertThat(scrape(2)).containsEntry(LAG_SECONDS, 611L);
+        assertThat(scrape(2)).hasEntrySatisfying(LAG_SECONDS, about(611));
         commit("g", 2);
-        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 2L).containsEntry(LAG_SECONDS, 72L);
+        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 2L).hasEntrySatisfying(LAG_SECONDS, about(72));
         commit("g", 4);
         assertThat(scrape(2)).containsEntry(LAG_RECORDS, 0L).containsEntry(LAG_SECONDS, 0L);
         assertThat(scrape(4)).doesNotContainKey(LAG_RECORDS);
