@@ -394,7 +394,7 @@ public final class BenchCluster implements AutoCloseable {
                 broker.destroyForcibly().waitFor();
                 processes.forget(broker);
             }
-            OwnProcesses.delete(directory);
+            OwnProcesses.deleteCluster(directory);
         } catch (IOException e) {
             throw new CommandException("could not delete " + directory + ": " + e);
         } catch (InterruptedException e) {

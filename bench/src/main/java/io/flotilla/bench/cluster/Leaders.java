@@ -15,10 +15,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 
-/** Waits for the leaders of a topic's partitions. All methods block, and throw {@link CommandException} after two minutes. */
+/** Waits for the leaders of a topic's partitions. All methods block, and throw {@link CommandException} after five minutes. */
 @NullMarked
 public final class Leaders {
-    private static final int TIMEOUT_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 300;
     private static final int POLL_MS = 50;
 
     private final Admin admin;

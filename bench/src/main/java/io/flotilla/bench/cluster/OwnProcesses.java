@@ -1,16 +1,20 @@
 package io.flotilla.bench.cluster;
 
 import io.flotilla.cli.CommandException;
+import io.flotilla.log.fs.ParallelIo;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Every process that a benchmark has started, and the directory for all that they write. Closing kills those that still run
@@ -78,6 +82,20 @@ public final class OwnProcesses implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Deletes a cluster's directory. Its partitions' directories go several at a time, for each can wait milliseconds for the disk. */
+    static void deleteCluster(Path root) throws IOException {
+        List<Path> partitions;
+        try (Stream<Path> entries = Files.walk(root, 2)) {
+            partitions = entries.filter(entry -> root.relativize(entry).getNameCount() == 2)
+                    .toList();
+        } catch (NoSuchFileException | UncheckedIOException e) {
+            // The end of this program is deleting it too.
+            return;
+        }
+        ParallelIo.forEach(partitions, task -> new Thread(task).start(), OwnProcesses::delete);
+        delete(root);
     }
 
     /** Deletes a directory with all that is in it; no error when it is absent, or when somebody else deletes it meanwhile. */
