@@ -67,7 +67,7 @@ class ChartClusterTest {
 
             assertThat(pods.delete(2)).as("exit code after SIGTERM").isZero();
             apply(pods, three);
-            assertThat(flotilla(pods, "cluster health")).contains("healthy");
+            awaitHealth(pods);
 
             growAndShrink(pods, three);
             assertThat(run(pods, "kcat -b " + BOOTSTRAP + " -C -t orders -e -q").lines())
@@ -101,7 +101,7 @@ class ChartClusterTest {
         assertThat(pods.log(3)).contains("has been decommissioned");
 
         apply(pods, chart.upgrading(four).render(PLAIN + "decommissioned: [3]"));
-        assertThat(flotilla(pods, "cluster health")).contains("healthy", "3 of 3 brokers up");
+        awaitHealth(pods);
     }
 
     @Test
@@ -164,6 +164,12 @@ class ChartClusterTest {
         pods.scale(manifest);
         pods.updateDns();
         pods.await("readinessProbe");
+    }
+
+    /** Leaderships move after a broker comes or goes, and a new leader's followers rejoin its in-sync set a moment later. */
+    private static void awaitHealth(Pods pods) {
+        Await.untilAsserted(
+                () -> assertThat(flotilla(pods, "cluster health")).contains("healthy", "3 of 3 brokers up"));
     }
 
     private static String flotilla(Pods pods, String arguments) {
