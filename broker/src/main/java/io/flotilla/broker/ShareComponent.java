@@ -1,6 +1,7 @@
 package io.flotilla.broker;
 
 import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.api.share.ListBlockedQueuesHandler;
 import io.flotilla.broker.api.share.ShareAcknowledgeHandler;
 import io.flotilla.broker.api.share.ShareFetchHandler;
 import io.flotilla.broker.api.share.ShareRequests;
@@ -54,7 +55,8 @@ final class ShareComponent implements Component {
                 sessions);
         this.handlers = List.of(
                 new ShareFetchHandler(requests, config.get(BrokerProperties.FETCH_MAX_BYTES), parts.quotas()),
-                new ShareAcknowledgeHandler(requests));
+                new ShareAcknowledgeHandler(requests),
+                new ListBlockedQueuesHandler(partitions, parts.metadata()));
         parts.metrics().gauge("flotilla_share_sessions", "Open share sessions").follow(sessions::size);
         parts.metrics()
                 .gauge("flotilla_share_partitions", "Share partitions in use that this broker leads")

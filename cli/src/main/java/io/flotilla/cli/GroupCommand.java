@@ -1,5 +1,6 @@
 package io.flotilla.cli;
 
+import io.flotilla.client.BlockedQueue;
 import io.flotilla.client.Configs;
 import io.flotilla.client.Group;
 import io.flotilla.client.GroupType;
@@ -95,7 +96,9 @@ final class GroupCommand implements Runnable {
                         .print(out(), json);
                 return;
             }
-            GroupFormat format = new GroupFormat(new Groups(client).describe(id));
+            Group group = new Groups(client).describe(id);
+            GroupFormat format =
+                    new GroupFormat(group, group.type() == GroupType.SHARE ? BlockedQueue.of(client, id) : List.of());
             if (json) {
                 out().println(format.json());
             } else {

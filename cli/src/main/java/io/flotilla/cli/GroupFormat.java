@@ -1,5 +1,6 @@
 package io.flotilla.cli;
 
+import io.flotilla.client.BlockedQueue;
 import io.flotilla.client.Group;
 import io.flotilla.client.GroupType;
 import java.io.PrintWriter;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Prints a group for people or for programs. */
 @NullMarked
-record GroupFormat(Group group) {
+record GroupFormat(Group group, List<BlockedQueue> blocked) {
     void print(PrintWriter out, boolean members) {
         String type = group.type() == GroupType.CLASSIC ? "" : "  type " + group.type();
         out.printf(
@@ -16,6 +17,7 @@ record GroupFormat(Group group) {
                 group.id(), group.state(), group.members().size(), type);
         Listing listing = members || !group.readsPartitions() ? members() : offsets();
         listing.print(out, false);
+        blocked.forEach(queue -> out.printf("%s is blocked: %s%n", queue.partition(), queue.cause()));
     }
 
     String json() {
@@ -36,13 +38,17 @@ record GroupFormat(Group group) {
                     progress.lag(),
                     progress.members().stream().map(Group.Member::id).toList());
         }
+        Listing causes = new Listing("topic", "partition", "cause");
+        blocked.forEach(
+                queue -> causes.row(queue.partition().topic(), queue.partition().partition(), queue.cause()));
         return Json.of(Json.object(
                 "group", group.id(),
                 "type", group.type(),
                 "state", group.state(),
                 "lag", group.lag(),
                 "members", members.rows(),
-                "partitions", partitions.rows()));
+                "partitions", partitions.rows(),
+                "blocked", causes.rows()));
     }
 
     private Listing members() {

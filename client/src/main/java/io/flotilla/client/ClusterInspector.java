@@ -39,6 +39,7 @@ public final class ClusterInspector {
     private static final byte TOPIC_RESOURCE = 2;
 
     private final KafkaClient client;
+    private final List<BlockedQueue> blockedQueues = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
 
     private ClusterInspector(KafkaClient client) {
@@ -65,7 +66,14 @@ public final class ClusterInspector {
                 .filter(broker -> broker.id() == metadata.leader())
                 .findFirst()
                 .flatMap(this::balance);
-        return new ClusterState(cluster.clusterId(), brokers, metadata, partitions, balance, List.copyOf(unread));
+        return new ClusterState(
+                cluster.clusterId(),
+                brokers,
+                metadata,
+                partitions,
+                balance,
+                List.copyOf(blockedQueues),
+                List.copyOf(unread));
     }
 
     private Broker ask(DescribeClusterResponse.Broker broker) {
@@ -88,6 +96,7 @@ public final class ClusterInspector {
                             dir.totalBytes(),
                             dir.usableBytes()))
                     .toList();
+            blockedQueues.addAll(BlockedQueue.on(client, id, address));
             return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
         } catch (ClientException e) {
             if (e.isDenial()) {

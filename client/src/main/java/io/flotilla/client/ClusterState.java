@@ -24,6 +24,7 @@ public record ClusterState(
         Partition metadata,
         List<Partition> partitions,
         Optional<Balancing.Status> balance,
+        List<BlockedQueue> blockedQueues,
         List<String> unread) {
     /** The {@link Partition#leader} of a partition that has none. */
     public static final int NO_LEADER = -1;

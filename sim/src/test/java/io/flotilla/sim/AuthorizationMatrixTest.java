@@ -35,6 +35,7 @@ class AuthorizationMatrixTest {
             ApiKey.SASL_HANDSHAKE,
             ApiKey.SASL_AUTHENTICATE,
             ApiKey.DESCRIBE_CLUSTER,
+            ApiKey.LIST_BLOCKED_QUEUES,
             ApiKey.LIST_GROUPS,
             ApiKey.LIST_TRANSACTIONS);
 

@@ -1,6 +1,8 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.DeadLetterTopics;
+import io.flotilla.broker.config.GroupKeys;
 import io.flotilla.broker.config.Property;
 import io.flotilla.broker.config.ValueType;
 import io.flotilla.broker.coordinator.MachineRecord;
@@ -108,7 +110,10 @@ final class ConfigChanges {
                     ConfigRules.checkTopic(after, layers);
                     new TieringRules(layers, state.features).check(resource.name(), before, after);
                 }
-                case ConfigResource.GROUP -> ConfigRules.checkGroup(after, layers);
+                case ConfigResource.GROUP -> {
+                    ConfigRules.checkGroup(after, layers);
+                    checkDeadLetterTopic(before, after);
+                }
                 default -> ConfigRules.checkBroker(after);
             }
             NewSettings added = new NewSettings(resource, before, after);
@@ -120,6 +125,19 @@ final class ConfigChanges {
             return null;
         } catch (Refusal refusal) {
             return refusal;
+        }
+    }
+
+    /** Checks only a new name, so that a topic that changed later does not block the group's other settings. */
+    private void checkDeadLetterTopic(SortedMap<String, String> before, SortedMap<String, String> after) {
+        String name = GroupKeys.DEAD_LETTER_TOPIC.value(after, layers);
+        if (name.isEmpty() || name.equals(GroupKeys.DEAD_LETTER_TOPIC.value(before, layers))) {
+            return;
+        }
+        TopicInfo topic = state.topicsByName.get(name);
+        String problem = DeadLetterTopics.problem(name, topic == null ? null : topic.configs(), layers);
+        if (problem != null) {
+            throw new Refusal(ErrorCode.INVALID_CONFIG, "Topic '" + name + "' cannot take dead letters: " + problem);
         }
     }
 

@@ -4,42 +4,77 @@ import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.share.Status.State;
 import io.flotilla.broker.share.deadletter.DeadLetter;
+import io.flotilla.broker.share.deadletter.LetterRefusedException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Moves one share partition's undeliverable records to the group's dead-letter topic, at least once: a record is finished only after its
- * dead letter is committed, and uses up a lock until then. Lives on the partition's loop.
+ * dead letter is committed, and uses up a lock until then. A letter that is refused waits aside, and the others pass it. Lives on the
+ * partition's loop.
  */
 final class DeadLetterMover {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
     private static final int MAX_LETTERS_PER_WRITE = 1_000;
+
+    /** Fewer failures in a row are routine: the topic is being created, or its leader changes. */
+    private static final int FAILURES_UNTIL_BLOCKED = 3;
 
     private final String groupId;
     private final Replica replica;
     private final Window window;
     private final ShareServices services;
     private final Runnable onFinished;
+    private final Runnable onRefused;
+
+    /** The letters that were refused alone, with the cause, in the order of their retries. Each holds a lock, which bounds them. */
+    private final Map<DeadLetter, String> refused = new LinkedHashMap<>();
+
+    /** Letters up to this offset go one by one, to find the one for which their batch was refused. */
+    private long singlyThrough = -1;
+
+    /** Whether a refused letter is due for a retry: once per tick, and again after each that succeeds. */
+    private boolean retryDue;
 
     private boolean writing;
 
-    /** Set from a failed write until the next tick. */
+    /** Set from a failure of the whole topic until the next tick. */
     private boolean backingOff;
 
-    /** {@code onFinished} runs when records in the window were finished. */
-    DeadLetterMover(String groupId, Replica replica, Window window, ShareServices services, Runnable onFinished) {
+    /** Failures of the whole topic in a row. */
+    private int failures;
+
+    private String lastFailure = "";
+
+    /**
+     * Creates an idle mover.
+     *
+     * @param onFinished runs when records in the window were finished
+     * @param onRefused runs when {@link #move} can go on with other letters
+     */
+    DeadLetterMover(
+            String groupId,
+            Replica replica,
+            Window window,
+            ShareServices services,
+            Runnable onFinished,
+            Runnable onRefused) {
         this.groupId = groupId;
         this.replica = replica;
         this.window = window;
         this.services = services;
         this.onFinished = onFinished;
+        this.onRefused = onRefused;
     }
 
     /** Starts a write if records wait for one. */
     void move() {
-        List<DeadLetter> letters = writing || backingOff ? List.of() : waiting();
+        List<DeadLetter> letters = writing || backingOff ? List.of() : next();
         if (letters.isEmpty()) {
             return;
         }
@@ -58,47 +93,88 @@ final class DeadLetterMover {
                     services.metrics().deadLetters().add(count);
                     finish(letters.subList(0, count));
                 },
-                cause -> failed(topic, cause));
+                cause -> failed(topic, letters, cause));
     }
 
     /** Retries after a failure. */
     void tick() {
         backingOff = false;
+        retryDue = true;
         move();
     }
 
     boolean isIdle() {
-        return !writing && !backingOff;
+        return !writing && !backingOff && refused.isEmpty();
+    }
+
+    /** Returns why letters cannot be written, or null. */
+    @Nullable
+    String blockedBy() {
+        return failures >= FAILURES_UNTIL_BLOCKED
+                ? lastFailure
+                : refused.values().stream().findFirst().orElse(null);
+    }
+
+    private List<DeadLetter> next() {
+        List<DeadLetter> letters = waiting();
+        if (letters.isEmpty() && retryDue && !refused.isEmpty()) {
+            retryDue = false;
+            return List.of(refused.keySet().iterator().next());
+        }
+        return letters.isEmpty() || letters.get(0).offset() > singlyThrough ? letters : letters.subList(0, 1);
     }
 
     private List<DeadLetter> waiting() {
         List<DeadLetter> letters = new ArrayList<>();
         for (Span span : window.spans()) {
             Status status = span.status();
-            long count = status.isDeadLetter() ? Math.min(span.size(), MAX_LETTERS_PER_WRITE - letters.size()) : 0;
-            for (int i = 0; i < count; i++) {
-                letters.add(new DeadLetter(span.first() + i, status.deliveries(), status.state() == State.REJECTED));
+            long count = status.isDeadLetter() ? span.size() : 0;
+            for (int i = 0; i < count && letters.size() < MAX_LETTERS_PER_WRITE; i++) {
+                DeadLetter letter =
+                        new DeadLetter(span.first() + i, status.deliveries(), status.state() == State.REJECTED);
+                if (!refused.containsKey(letter)) {
+                    letters.add(letter);
+                }
             }
         }
         return letters;
     }
 
     private void finish(List<DeadLetter> letters) {
-        letters.forEach(letter -> window.update(letter.offset(), letter.offset(), span -> Status.FINISHED));
+        failures = 0;
+        for (DeadLetter letter : letters) {
+            retryDue |= refused.remove(letter) != null;
+            window.update(letter.offset(), letter.offset(), span -> Status.FINISHED);
+        }
         onFinished.run();
     }
 
-    private void failed(String topic, Throwable cause) {
+    private void failed(String topic, List<DeadLetter> letters, Throwable cause) {
         writing = false;
-        backingOff = true;
         services.metrics().deadLetterFailures().increment();
+        if (!(cause instanceof LetterRefusedException)) {
+            backingOff = true;
+            failures = Math.min(failures + 1, FAILURES_UNTIL_BLOCKED);
+            lastFailure = warn("cannot write dead letters to " + topic + ": " + cause.getMessage());
+            return;
+        }
+        failures = 0;
+        DeadLetter last = letters.get(letters.size() - 1);
+        if (letters.size() > 1) {
+            singlyThrough = last.offset();
+        } else {
+            refused.remove(last);
+            refused.put(
+                    last,
+                    warn("cannot write the dead letter of offset %d to %s: %s"
+                            .formatted(last.offset(), topic, cause.getMessage())));
+        }
+        onRefused.run();
+    }
+
+    private String warn(String problem) {
         services.logThrottle()
-                .log(
-                        LOG.atWarn(),
-                        "{}: share group {} failed to write to its dead-letter topic {}, and will retry: {}",
-                        replica.name(),
-                        groupId,
-                        topic,
-                        cause.getMessage());
+                .log(LOG.atWarn(), "{}: share group {} {}; it will retry", replica.name(), groupId, problem);
+        return problem;
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A share partition whose state is loaded: it hands out records, takes them back, and stores each change. Lives on the partition's loop.
@@ -50,7 +51,7 @@ final class Deliveries {
         this.locks = new Locks(window, services.metrics());
         this.reader = new ChunkReader(replica, services.blocking(), wake);
         this.writes = new StateWrites(window, loaded.writer(), replica.loop(), this::committed, onFailure);
-        this.deadLetters = new DeadLetterMover(groupId, replica, window, services, this::changed);
+        this.deadLetters = new DeadLetterMover(groupId, replica, window, services, this::changed, this::committed);
     }
 
     Delivery config() {
@@ -135,6 +136,12 @@ final class Deliveries {
         reader.tick();
         deadLetters.tick();
         return locks.nanosToExpiry(now());
+    }
+
+    /** Returns why dead letters cannot be written, or null. */
+    @Nullable
+    String blockedBy() {
+        return deadLetters.blockedBy();
     }
 
     /** Whether the stored state is all there is to know. */

@@ -48,6 +48,9 @@ final class SharePartition {
     /** Null until the state is loaded. */
     private @Nullable Deliveries deliveries;
 
+    /** As of the last tick. */
+    private volatile @Nullable String blockedBy;
+
     private boolean loading;
     private boolean closed;
     private long lastFetchNanos;
@@ -69,6 +72,12 @@ final class SharePartition {
     /** Any thread. */
     Replica replica() {
         return replica;
+    }
+
+    /** Returns why dead letters cannot be written, or null. Any thread. */
+    @Nullable
+    String blockedBy() {
+        return blockedBy;
     }
 
     boolean isCurrent() {
@@ -200,6 +209,12 @@ final class SharePartition {
         }
         long delayMs = TICK_MS;
         if (deliveries != null) {
+            if (unused) {
+                // Only a write notices that the group was deleted. Its dead letters would otherwise wait for ever.
+                lastFetchNanos = services.clock().nanoTime();
+                deliveries.verify();
+            }
+            blockedBy = deliveries.blockedBy();
             delayMs = Math.min(delayMs, TimeUnit.NANOSECONDS.toMillis(deliveries.tick()) + 1);
         } else if (!loading && !watchers.isEmpty()) {
             load();

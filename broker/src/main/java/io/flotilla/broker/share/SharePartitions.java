@@ -2,7 +2,9 @@ package io.flotilla.broker.share;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.share.state.ShareKey;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,6 +78,18 @@ public final class SharePartitions {
     /** Returns how long a group's locks last now, in milliseconds. */
     public int lockDurationMs(String groupId) {
         return services.configs().apply(groupId).lockDurationMs();
+    }
+
+    /** Returns the share partitions whose dead letters cannot be written, each with the cause. */
+    public Map<ShareKey, String> blocked() {
+        Map<ShareKey, String> causes = new LinkedHashMap<>();
+        open.forEach((key, partition) -> {
+            String cause = partition.blockedBy();
+            if (cause != null) {
+                causes.put(key, cause);
+            }
+        });
+        return causes;
     }
 
     public int size() {

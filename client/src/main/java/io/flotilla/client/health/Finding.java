@@ -36,6 +36,9 @@ public record Finding(Kind kind, String message, List<String> partitions) {
                 Severity.WARNING,
                 "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/tiered-storage.md."),
         TRANSACTION_STUCK(Severity.WARNING, "End it with `flotilla transaction abort`; see docs/transactions.md."),
+        QUEUE_BLOCKED(
+                Severity.WARNING,
+                "Deliveries stop once dead letters hold all locks. Fix the topic or choose another; see docs/groups.md."),
         BROKER_BLOCKED(Severity.WARNING, "See docs/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),

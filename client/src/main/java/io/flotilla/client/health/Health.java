@@ -23,6 +23,7 @@ public record Health(List<Finding> findings) {
             PartitionChecks::replication,
             PartitionChecks::corruption,
             PartitionChecks::transactions,
+            PartitionChecks::queues,
             PartitionChecks::moves);
 
     /** The worst finding, in a word. */

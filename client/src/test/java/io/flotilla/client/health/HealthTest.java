@@ -127,7 +127,7 @@ class HealthTest {
                         id == 1 ? reports : List.of(),
                         id == 1 ? storeProblem : null))
                 .toList();
-        return new ClusterState("id", brokers, metadata, List.of(partitions), Optional.empty(), unread);
+        return new ClusterState("id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), unread);
     }
 
     private static Replica.Builder open() {

@@ -73,24 +73,20 @@ final class ShareGroupFailuresTest {
         try (ProcessCluster cluster = ProcessCluster.start(3, TestDirectory.empty("share-guards"), PROPERTIES)) {
             Clients clients = new Clients(cluster.bootstrap());
             clients.createTopic("jobs", 1);
-            clients.createTopic("payments", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
-            clients.createTopic("dlq.closed", 1);
             clients.createTopic("dlq.open", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
             clients.produce(new TopicPartition("jobs", 0), "7");
             ShareConsumers group = new ShareConsumers(clients, "workers", "jobs")
-                    .configure(Map.of("errors.deadletterqueue.topic.name", "payments"));
+                    .configure(Map.of("errors.deadletterqueue.topic.name", "dlq.closed"));
+            clients.createTopic("dlq.closed", 1);
             try (var consumer = group.join()) {
                 work(List.of(consumer), 1);
             }
-            awaitLog(cluster, "its name must start with 'dlq.'");
-            group.configure(Map.of("errors.deadletterqueue.topic.name", "dlq.closed"));
             awaitLog(cluster, "the topic needs errors.deadletterqueue.group.enable=true");
             group.configure(Map.of("errors.deadletterqueue.topic.name", "dlq.open"));
 
             assertThat(clients.consume("dlq.open", 1).get(0).value())
                     .as("not copied by default")
                     .isNull();
-            assertThat(clients.consumeAll("payments")).isEmpty();
             assertThat(clients.consumeAll("dlq.closed")).isEmpty();
         }
     }

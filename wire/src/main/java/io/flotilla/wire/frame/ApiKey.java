@@ -50,6 +50,7 @@ import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.LeaveGroupRequest;
+import io.flotilla.wire.message.ListBlockedQueuesRequest;
 import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
@@ -189,6 +190,7 @@ public enum ApiKey {
     READ_SHARE_STATE(ReadShareStateRequest.API),
     WRITE_SHARE_STATE(WriteShareStateRequest.API),
     SHARE_OFFSETS(ShareOffsetsRequest.API),
+    LIST_BLOCKED_QUEUES(ListBlockedQueuesRequest.API),
     LIST_SAVED_TOPICS(ListSavedTopicsRequest.API),
     RESTORE_TOPIC(RestoreTopicRequest.API),
     VERIFY_REMOTE(VerifyRemoteRequest.API),

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +23,19 @@ final class DeadLetterBatch implements AutoCloseable {
     private final Origin origin;
     private final List<DeadLetter> letters;
     private final int maxBytes;
+    private final boolean compacted;
     private final long nowMs;
     private boolean full;
 
     /** The share partition that gave up on the records. */
     record Origin(String groupId, String topic, int partition) {}
 
-    /** The letters are in the order of their offsets. */
-    DeadLetterBatch(Origin origin, List<DeadLetter> letters, int maxBytes, long nowMs) {
+    /** The letters are in the order of their offsets. {@code maxBytes} and {@code compacted} describe the dead-letter topic. */
+    DeadLetterBatch(Origin origin, List<DeadLetter> letters, int maxBytes, boolean compacted, long nowMs) {
         this.origin = origin;
         this.letters = letters;
         this.maxBytes = maxBytes;
+        this.compacted = compacted;
         this.nowMs = nowMs;
     }
 
@@ -68,18 +71,37 @@ final class DeadLetterBatch implements AutoCloseable {
 
     private void add(@Nullable ByteBuf key, @Nullable ByteBuf value) {
         List<RecordHeader> headers = headers(letters.get(count()));
-        long size = RECORD_OVERHEAD_BYTES + size(key) + size(value);
+        long size = RECORD_OVERHEAD_BYTES + size(key == null ? standInKey() : key) + size(value);
         for (RecordHeader header : headers) {
             size += size(header.value());
         }
         if (builder.sizeInBytes() + size <= maxBytes) {
-            builder.append(nowMs, key, value, headers);
+            append(key, value, headers);
         } else if (count() == 0) {
             // Too large for the topic. The headers still say where the record is.
-            builder.append(nowMs, null, null, headers);
+            append(null, null, headers);
         } else {
             full = true;
         }
+    }
+
+    private void append(@Nullable ByteBuf key, @Nullable ByteBuf value, List<RecordHeader> headers) {
+        if (key == null && compacted) {
+            // Without a value the letter would be a tombstone, which compaction removes.
+            builder.append(nowMs, standInKey(), value == null ? Unpooled.EMPTY_BUFFER : value, headers);
+        } else {
+            builder.append(nowMs, key, value, headers);
+        }
+    }
+
+    /** A compacted topic refuses a record without a key, so there the next letter gets one that no other letter has. */
+    private @Nullable ByteBuf standInKey() {
+        if (!compacted) {
+            return null;
+        }
+        String key = origin.groupId() + ":" + origin.topic() + ":" + origin.partition() + ":"
+                + letters.get(count()).offset();
+        return Unpooled.wrappedBuffer(key.getBytes(StandardCharsets.UTF_8));
     }
 
     private static long size(@Nullable ByteBuf bytes) {

@@ -2,6 +2,7 @@ package io.flotilla.broker.share.deadletter;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.DeadLetterTopics;
 import io.flotilla.broker.config.ShareProperties;
 import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.controller.client.TopicCreator;
@@ -16,16 +17,15 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.record.InvalidBatchException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Produces dead letters as the broker. Consumers need no right on the dead-letter topic, so two guards keep them from writing to just any
- * topic this way: the prefix of its name, and a setting of the topic itself. Thread-safe.
- */
+/** Produces dead letters as the broker, to the topics that {@link DeadLetterTopics} allows. Thread-safe. */
 public final class DeadLetterProducer implements DeadLetterWriter {
     private static final int READ_BYTES = 1 << 20;
     private static final int TIMEOUT_MS = 5_000;
@@ -62,19 +62,15 @@ public final class DeadLetterProducer implements DeadLetterWriter {
     public CompletionStage<Integer> write(
             String groupId, Replica source, List<DeadLetter> letters, String topic, boolean copy) {
         MetadataImage image = metadata.image();
-        String prefix = config.get(ShareProperties.DEAD_LETTER_PREFIX);
-        if (!topic.startsWith(prefix)) {
-            return failure(
-                    "its name must start with '" + prefix + "' (" + ShareProperties.DEAD_LETTER_PREFIX.name() + ")");
-        }
-        TopicInfo target = image.topic(topic);
-        if (target == null) {
-            return create(topic);
-        }
         ConfigLayers layers =
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
-        if (!TopicProperties.DEAD_LETTERS.value(target.configs(), layers)) {
-            return failure("the topic needs " + ENABLE + "=true");
+        TopicInfo target = image.topic(topic);
+        String problem = DeadLetterTopics.problem(topic, target == null ? null : target.configs(), layers);
+        if (problem != null) {
+            return failure(problem);
+        }
+        if (target == null) {
+            return create(topic);
         }
         TopicInfo sourceTopic = image.topic(source.id().topicId());
         if (sourceTopic == null) {
@@ -83,6 +79,8 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         int maxBytes = Math.min(
                 TopicProperties.MAX_MESSAGE_BYTES.value(target.configs(), layers),
                 TopicProperties.SEGMENT_BYTES.value(target.configs(), layers));
+        boolean compacted =
+                TopicProperties.CLEANUP_POLICY.value(target.configs(), layers).contains("compact");
         DeadLetterBatch.Origin origin = new DeadLetterBatch.Origin(
                 groupId, sourceTopic.name(), source.id().partition());
         PartitionId partition = new PartitionId(target.id(), origin.partition() % target.partitions());
@@ -90,16 +88,26 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         long copyFrom = copy ? source.logStartOffset() : Long.MAX_VALUE;
         CompletableFuture<ByteBuf> originals = first < copyFrom
                 ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER)
-                : source.readCommitted(first, READ_BYTES);
+                : source.readCommitted(first, READ_BYTES).exceptionally(failure -> {
+                    throw new LetterRefusedException("its record cannot be read: " + rootMessage(failure));
+                });
         return originals.thenCompose(records -> {
-            try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, clock.millis())) {
+            try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, compacted, clock.millis())) {
                 batch.addBelow(copyFrom);
                 batch.addCopies(records, source.limits().maxDecompressedBytes());
+                // The read is empty if compaction has removed the record and all after it.
+                batch.addBelow(first + 1);
                 return produce(partition, batch.build(), batch.count());
+            } catch (InvalidBatchException e) {
+                throw new LetterRefusedException("its record cannot be read: " + e.getMessage());
             } finally {
                 records.release();
             }
         });
+    }
+
+    private static @Nullable String rootMessage(Throwable failure) {
+        return failure.getCause() == null ? failure.getMessage() : rootMessage(failure.getCause());
     }
 
     /** Always fails, and the next attempt finds the topic. */
@@ -113,7 +121,11 @@ public final class DeadLetterProducer implements DeadLetterWriter {
                 .replicationFactor((short) -1)
                 .configs(List.of(new CreateTopicsRequest.Config(ENABLE, "true")))
                 .build();
-        return creator.create(List.of(request)).thenCompose(results -> failure("the topic is being created"));
+        return creator.create(List.of(request))
+                .thenCompose(results -> failure(
+                        results.get(topic) == ErrorCode.NONE
+                                ? "the topic is being created"
+                                : "the topic cannot be created: " + results.get(topic)));
     }
 
     private CompletionStage<Integer> produce(PartitionId partition, ByteBuf batch, int count) {
@@ -133,9 +145,15 @@ public final class DeadLetterProducer implements DeadLetterWriter {
             ProduceResponse.Partition answer =
                     response.responses().get(0).partitionResponses().get(0);
             ErrorCode error = ErrorCode.of(answer.errorCode());
-            return error == ErrorCode.NONE
-                    ? CompletableFuture.completedFuture(count)
-                    : failure(error + ": " + (answer.errorMessage() == null ? error.message() : answer.errorMessage()));
+            if (error == ErrorCode.NONE) {
+                return CompletableFuture.completedFuture(count);
+            }
+            String problem = error + ": " + (answer.errorMessage() == null ? error.message() : answer.errorMessage());
+            return switch (error) {
+                case INVALID_RECORD, MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE ->
+                    CompletableFuture.failedFuture(new LetterRefusedException(problem));
+                default -> failure(problem);
+            };
         });
     }
 

@@ -12,7 +12,7 @@ public interface DeadLetterWriter {
      * @param letters in the order of their offsets
      * @param copy whether they carry the key and value of their records, where the source still has them
      * @return completes on any thread with the number that is committed. A failure has a message for the operator, and the letters may
-     *     have been written all the same
+     *     have been written all the same. It is a {@link LetterRefusedException} if one of the letters caused it
      */
     CompletionStage<Integer> write(
             String groupId, Replica source, List<DeadLetter> letters, String topic, boolean copy);

@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.share.MemoryStateStore.Fate;
 import io.flotilla.broker.share.deadletter.DeadLetter;
+import io.flotilla.broker.share.state.ShareKey;
 import io.flotilla.broker.share.state.ShareState;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ShareFetchRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -164,6 +166,49 @@ final class AcknowledgeTest extends ShareFixture {
         deadLettersFail = false;
         cluster.await(() -> store.state(KEY).startOffset() == 2);
         assertThat(deadLetters).containsExactly(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
+    }
+
+    @Test
+    void aRefusedDeadLetterHoldsUpNoOtherAndIsWrittenOnceItsTopicTakesIt() {
+        config.put("errors.deadletterqueue.topic.name", "dlq.topic");
+        refusedLetters.addAll(List.of(0L, 2L));
+        holding(5).acknowledge(0, 4, REJECT);
+        cluster.await(() -> deadLetters.size() == 3 && !blocked().isEmpty());
+        assertThat(deadLetters).extracting(DeadLetter::offset).containsExactly(1L, 3L, 4L);
+        assertThat(blocked().get(KEY)).matches("cannot write the dead letter of offset [02] to dlq.topic: too large");
+        assertThat(store.state(KEY).startOffset()).isZero();
+
+        refusedLetters.remove(2L);
+        cluster.await(() -> deadLetters.size() == 4);
+        refusedLetters.clear();
+        cluster.await(() -> store.state(KEY).startOffset() == 5 && blocked().isEmpty());
+    }
+
+    @Test
+    void aBlockedQueueIsReportedWithoutMembersUntilItsStateIsReset() {
+        config.put("errors.deadletterqueue.topic.name", "dlq.topic");
+        deadLettersFail = true;
+        Member member = holding(1);
+        member.acknowledge(0, 0, REJECT);
+        member.close();
+        assertThat(blocked()).isEmpty();
+        cluster.loop.advance(130_000);
+        assertThat(blocked()).containsEntry(KEY, "cannot write dead letters to dlq.topic: no leader");
+        store.reset(KEY, ShareState.startingAt(1));
+        cluster.loop.advance(130_000);
+        assertThat(blocked()).isEmpty();
+    }
+
+    private Map<ShareKey, String> blocked() {
+        return broker(leader).partitions().blocked();
+    }
+
+    @Test
+    void aFetchOfZeroBytesLocksNothing() {
+        Member member = holding(1);
+        produce(2);
+        assertThat(ranges(member.send(member.request().maxBytes(0)))).isEmpty();
+        assertThat(member.fetch()).containsExactly("1-2#1");
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.flotilla.broker.share.ShareMetrics;
 import io.flotilla.broker.share.SharePartitions;
 import io.flotilla.broker.share.ShareServices;
 import io.flotilla.broker.share.deadletter.DeadLetter;
+import io.flotilla.broker.share.deadletter.LetterRefusedException;
 import io.flotilla.broker.share.state.ShareKey;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
@@ -34,8 +35,10 @@ import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.ShareFetchResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,6 +67,7 @@ abstract class ShareFixture {
     final ShareMetrics metrics = ShareMetrics.in(new Metrics());
     final Map<String, String> config = new HashMap<>(Map.of("share.auto.offset.reset", "earliest"));
     final List<DeadLetter> deadLetters = new ArrayList<>();
+    final Set<Long> refusedLetters = new HashSet<>();
     boolean deadLettersFail;
     int shareVersion = 1;
     int leader;
@@ -106,6 +110,9 @@ abstract class ShareFixture {
     private CompletionStage<Integer> writeDeadLetters(List<DeadLetter> letters) {
         if (deadLettersFail) {
             return CompletableFuture.failedFuture(new IllegalStateException("no leader"));
+        }
+        if (letters.stream().anyMatch(letter -> refusedLetters.contains(letter.offset()))) {
+            return CompletableFuture.failedFuture(new LetterRefusedException("too large"));
         }
         deadLetters.add(letters.get(0));
         return CompletableFuture.completedFuture(1);

@@ -22,7 +22,7 @@ final class DeadLetterBatchTest {
                 .mapToObj(offset -> new DeadLetter(offset, 1, true))
                 .toList();
         try (DeadLetterBatch batch =
-                new DeadLetterBatch(new DeadLetterBatch.Origin("g", "t", 0), letters, MAX_BYTES, 1)) {
+                new DeadLetterBatch(new DeadLetterBatch.Origin("g", "t", 0), letters, MAX_BYTES, false, 1)) {
             batch.addCopies(source, 1 << 20);
             ByteBuf built = batch.build();
             assertThat(built.readableBytes()).isLessThanOrEqualTo(MAX_BYTES);

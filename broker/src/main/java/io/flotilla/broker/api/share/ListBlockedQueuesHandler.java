@@ -1,0 +1,78 @@
+package io.flotilla.broker.api.share;
+
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.share.SharePartitions;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ListBlockedQueuesRequest;
+import io.flotilla.wire.message.ListBlockedQueuesResponse;
+import io.flotilla.wire.message.ListBlockedQueuesResponse.Queue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** ListBlockedQueues (32063), for Flotilla's commands: the share partitions led here whose dead letters cannot be written, and why. */
+public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueuesRequest, ListBlockedQueuesResponse> {
+    private final SharePartitions partitions;
+    private final MetadataCache metadata;
+
+    public ListBlockedQueuesHandler(SharePartitions partitions, MetadataCache metadata) {
+        this.partitions = partitions;
+        this.metadata = metadata;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.LIST_BLOCKED_QUEUES;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<ListBlockedQueuesRequest, ListBlockedQueuesResponse> access() {
+        return Access.checkedByHandler();
+    }
+
+    @Override
+    public CompletableFuture<ListBlockedQueuesResponse> handle(
+            RequestContext context, ListBlockedQueuesRequest request) {
+        List<Queue> queues = new ArrayList<>();
+        partitions.blocked().forEach((key, cause) -> {
+            TopicInfo topic = metadata.image().topic(key.partition().topicId());
+            if (topic != null && isVisible(context.permissions(), key.groupId(), topic.name())) {
+                queues.add(
+                        new Queue(key.groupId(), topic.name(), key.partition().partition(), cause));
+            }
+        });
+        return CompletableFuture.completedFuture(
+                ListBlockedQueuesResponse.builder().queues(queues).build());
+    }
+
+    /** DESCRIBE on the cluster already shows every group (ListGroups) and every partition (DescribeReplicas). */
+    private static boolean isVisible(Permissions permissions, String groupId, String topic) {
+        return permissions.hasOnCluster(Operation.DESCRIBE)
+                || (permissions.has(Operation.DESCRIBE, ResourceType.GROUP, groupId)
+                        && permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+    }
+
+    @Override
+    public ListBlockedQueuesResponse error(
+            RequestContext context, ListBlockedQueuesRequest request, ErrorCode error, String message) {
+        return ListBlockedQueuesResponse.builder().errorCode(error.code()).build();
+    }
+}

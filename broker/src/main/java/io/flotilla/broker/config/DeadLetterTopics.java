@@ -1,0 +1,39 @@
+package io.flotilla.broker.config;
+
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which topics take dead letters. Consumers need no right on such a topic, so two guards keep them from writing to just any topic this
+ * way: the prefix of its name, and a setting of the topic itself.
+ */
+@NullMarked
+public final class DeadLetterTopics {
+    /** No dead letter is smaller: its batch header and its own headers take this much. */
+    private static final int MIN_LETTER_BYTES = 230;
+
+    private DeadLetterTopics() {}
+
+    /**
+     * Returns why a topic can take no dead letter at all, or null.
+     *
+     * @param configs what is set on the topic; null if it does not exist yet
+     */
+    public static @Nullable String problem(String topic, @Nullable Map<String, String> configs, ConfigLayers layers) {
+        String prefix = layers.value(ShareProperties.DEAD_LETTER_PREFIX);
+        if (!topic.startsWith(prefix)) {
+            return "its name must start with '" + prefix + "' (" + ShareProperties.DEAD_LETTER_PREFIX.name() + ")";
+        }
+        if (configs == null) {
+            return null;
+        }
+        if (!TopicProperties.DEAD_LETTERS.value(configs, layers)) {
+            return "the topic needs " + TopicProperties.DEAD_LETTERS.name() + "=true";
+        }
+        int maxBytes = TopicProperties.MAX_MESSAGE_BYTES.value(configs, layers);
+        return maxBytes < MIN_LETTER_BYTES
+                ? "no dead letter fits into its max.message.bytes=" + maxBytes + "; raise it to 1024 or more"
+                : null;
+    }
+}
