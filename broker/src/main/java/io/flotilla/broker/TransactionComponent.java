@@ -137,7 +137,10 @@ final class TransactionComponent implements Component {
                 new EndTxnHandler(coordinators),
                 new WriteTxnMarkersHandler(gate, markers),
                 new DescribeTransactionsHandler(coordinators),
-                new ListTransactionsHandler(coordinators, parts.environment().clock()),
+                new ListTransactionsHandler(
+                        coordinators,
+                        parts.environment().clock(),
+                        parts.environment().scheduler().pool("patterns", 1)),
                 new TransactionOutcomesHandler(coordinators));
     }
 

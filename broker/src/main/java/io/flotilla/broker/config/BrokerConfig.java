@@ -104,7 +104,7 @@ public final class BrokerConfig {
         return derived;
     }
 
-    /** One line that names the settings that were accepted without effect, if there are any. */
+    /** One line that names the settings that have no effect or may not mean what they seem to, if there are any. */
     public Optional<String> warning() {
         return warning;
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Turns entries into a {@link BrokerConfig}, or into the list of everything that is wrong with them. What is added later replaces
@@ -20,6 +21,7 @@ final class ConfigReader {
 
     private final ConfigDraft draft;
     private final IgnoredSettings ignored = new IgnoredSettings();
+    private final KafkaVariables kafkaVariables = new KafkaVariables();
 
     /** @param source where the entries come from, for messages about what is missing */
     ConfigReader(String source) {
@@ -37,7 +39,7 @@ final class ConfigReader {
     }
 
     ConfigReader environment(Map<String, String> variables) {
-        return replace(new ContainerEnvironment(variables, ignored).entries());
+        return replace(new ContainerEnvironment(variables, ignored, kafkaVariables).entries());
     }
 
     ConfigReader overrides(Map<String, String> overrides) {
@@ -77,7 +79,12 @@ final class ConfigReader {
         refuseIfAnyProblem();
         SortedMap<String, String> texts = new TreeMap<>();
         draft.entries.forEach((name, entry) -> texts.put(name, entry.value().trim()));
-        return new BrokerConfig(texts, draft.derived, draft.values, listeners.orElseThrow(), ignored.warning());
+        return new BrokerConfig(texts, draft.derived, draft.values, listeners.orElseThrow(), warning());
+    }
+
+    private Optional<String> warning() {
+        return Stream.concat(kafkaVariables.warnings().stream(), ignored.warning().stream())
+                .reduce((first, next) -> first + ". " + next);
     }
 
     private void refuseIfAnyProblem() {

@@ -36,9 +36,11 @@ final class ContainerEnvironment {
 
     private final SortedMap<String, String> variables;
     private final IgnoredSettings ignored;
+    private final KafkaVariables kafkaVariables;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-    ContainerEnvironment(Map<String, String> variables, IgnoredSettings ignored) {
+    ContainerEnvironment(Map<String, String> variables, IgnoredSettings ignored, KafkaVariables kafkaVariables) {
+        this.kafkaVariables = kafkaVariables;
         this.variables = new TreeMap<>(variables);
         this.ignored = ignored;
     }
@@ -92,7 +94,16 @@ final class ContainerEnvironment {
     }
 
     private void add(String name, String value, String variable) {
-        entries.put(name, Entry.literal(name, value, variable));
+        if (!variable.startsWith(KAFKA)) {
+            entries.put(name, Entry.literal(name, value, variable));
+            return;
+        }
+        for (Entry line : kafkaVariables.read(variable, name, value)) {
+            // A property's own variable wins over a further line of another variable.
+            if (line.name().equals(name) || !entries.containsKey(line.name())) {
+                entries.put(line.name(), line);
+            }
+        }
     }
 
     /** Adds the defaults of a container to what the file, the environment and the command line have set. */

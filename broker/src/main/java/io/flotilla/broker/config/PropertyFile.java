@@ -26,7 +26,7 @@ final class PropertyFile {
      * @param origin where it was written, for messages: {@code server.properties:12}
      */
     record Entry(String name, String value, String typed, String origin, boolean inFile) {
-        /** An entry from the command line or the environment, where there are no escapes. */
+        /** An entry without escapes, as from the command line. */
         static Entry literal(String name, String value, String origin) {
             return new Entry(name, value, value, origin, false);
         }

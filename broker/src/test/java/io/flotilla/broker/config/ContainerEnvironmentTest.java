@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContainerEnvironmentTest {
     private static final Map<String, String> DEFAULTS = Map.of(
@@ -106,6 +107,57 @@ class ContainerEnvironmentTest {
                 .contains("KAFKA_JMX_PORT", "KAFKA_CREATE_TOPICS", "confluent.license.topic.replication.factor");
     }
 
+    @Test
+    void kafkasVariablesHaveEscapesAndFlotillasDoNot() throws IOException {
+        BrokerConfig config = load(
+                "",
+                "KAFKA_SUPER_USERS=User:CN=a\\\\,b;\\\n   User:\\u00e4",
+                "KAFKA_SSL_KEY_PASSWORD=hush\\hush",
+                "FLOTILLA_SSL_KEYSTORE_PASSWORD=hush\\hush",
+                "KAFKA_NUM_PARTITIONS= 3\n");
+
+        assertThat(config.explicit())
+                .containsEntry("super.users", "User:CN=a\\,b;User:\u00e4")
+                .containsEntry("ssl.key.password", "hushhush")
+                .containsEntry("ssl.keystore.password", "hush\\hush");
+        assertThat(config.warning().orElseThrow())
+                .contains("KAFKA_SUPER_USERS", "KAFKA_SSL_KEY_PASSWORD")
+                .doesNotContain("hush", "FLOTILLA_SSL", "KAFKA_NUM_PARTITIONS");
+    }
+
+    @Test
+    void furtherLinesAreSettingsOfTheirOwnOrAreIgnoredUnseen() throws IOException {
+        BrokerConfig config =
+                load("", "KAFKA_SSL_KEY_PASSWORD=first\nhush\nnum.partitions=7\nnode.id=8", "KAFKA_NODE_ID=2");
+
+        assertThat(config.explicit())
+                .containsEntry("ssl.key.password", "first")
+                .containsEntry("num.partitions", "7")
+                .containsEntry("node.id", "2");
+        assertThat(config.warning().orElseThrow())
+                .contains("KAFKA_SSL_KEY_PASSWORD")
+                .doesNotContain("hush");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KAFKA_SSL_KEY_PASSWORD=hush\\up",
+                "KAFKA_SSL_KEY_PASSWORD=\nhush",
+                "KAFKA_SSL_KEYSTORE_KEY=-----BEGIN PRIVATE KEY-----\nhush\n-----END PRIVATE KEY-----\n",
+                "KAFKA_SASL_JAAS_CONFIG=org.apache.kafka.common.security.plain.PlainLoginModule required\n user_a=\"hush\";",
+                "KAFKA_SASL_JAAS_CONFIG=org.apache.kafka.common.security.plain.PlainLoginModule required user_a=\"hush\\\"x\";"
+            })
+    void aValueThatWorksOnlyAsPlainTextStaysPlainText(String variable) throws IOException {
+        String[] sides = variable.split("=", 2);
+        BrokerConfig config = load("", variable);
+
+        assertThat(config.explicit()).containsEntry(ContainerEnvironment.propertyName(sides[0]), sides[1].trim());
+        assertThat(config.warning().orElseThrow())
+                .contains(sides[0], "as plain text")
+                .doesNotContain("hush");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             KAFKA_NUM_PARTITION=3                          | did you mean num.partitions?
@@ -114,6 +166,7 @@ class ContainerEnvironmentTest {
             KAFKA_CFG_AUTHORIZER_CLASS_NAME=Authorizer     | StandardAuthorizer
             KAFKA_LISTENER_NAME_A__B_PLAIN_SASL_JAAS_CONFIG=x | listener.name.a_b.plain.sasl.jaas.config
             KAFKA_LOG_DIRS="/data"                         | quotation marks
+            KAFKA_LOG_DIRS=/data\\one                     | a single backslash is dropped
             """)
     void aProblemNamesItsVariable(String variable, String message) {
         assertThatThrownBy(() -> load("", variable))

@@ -1,6 +1,6 @@
 package io.flotilla.broker.group.consumer;
 
-import com.google.re2j.Pattern;
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.GroupContext;
 import io.flotilla.broker.group.membership.Change;
@@ -8,6 +8,8 @@ import io.flotilla.broker.group.membership.Roster;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.regex.ClientRegex;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupRegularExpressionValue;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Map;
  */
 final class Expressions {
     private static final int MIN_INTERVAL_MS = 1_000;
+    private static final int MAX_QUOTED_LENGTH = 256;
 
     private final ConsumerGroups groups;
     private final GroupContext context;
@@ -48,7 +51,7 @@ final class Expressions {
                 return;
             }
         }
-        Pattern pattern = TopicRegex.compile(regex);
+        ClientRegex pattern = compile(regex);
         change.onFinish(() -> {
             scans.put(key, new Scan(image.offset(), now, true));
             context.background().execute(() -> {
@@ -89,6 +92,17 @@ final class Expressions {
             groups.advance(change);
         }
         return change.finish(true);
+    }
+
+    private static ClientRegex compile(String regex) {
+        try {
+            return ClientRegex.compile(regex);
+        } catch (IllegalArgumentException e) {
+            String shown = regex.length() > MAX_QUOTED_LENGTH ? regex.substring(0, MAX_QUOTED_LENGTH) + "..." : regex;
+            throw new CoordinatorException(
+                    ErrorCode.INVALID_REGULAR_EXPRESSION,
+                    "SubscribedTopicRegex `" + shown + "` " + e.getMessage() + ".");
+        }
     }
 
     private static boolean isUsed(Roster<ConsumerState, ConsumerMember, PartitionId> group, String regex) {
