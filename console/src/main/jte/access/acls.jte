@@ -39,7 +39,7 @@
           <div class="fields">
             <label>Permission <select name="permission"><option value="allow">Allow</option><option value="deny">Deny</option></select></label>
             <label>User <input name="principal" placeholder="* for everyone" autocomplete="off" autocapitalize="off" required></label>
-            <label>From the IP address <input name="host" placeholder="Any" autocomplete="off"></label>
+            <label>From the IP address or range <input name="host" placeholder="Any" autocomplete="off"></label>
           </div>
           <div class="fields">
             <label>Resource <select name="type">@for(var type : Acl.TYPES)<option value="${type.name()}">${Acl.words(type)}</option>@endfor</select></label>

@@ -123,7 +123,7 @@ final class ControllerComponent implements Component {
         VoterChanges voterChanges = new VoterChanges(parts::metadataReplica, clock);
         NewLeaders newLeaders = new NewLeaders(parts.view(), clock);
         return List.of(
-                new CreateAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
+                new CreateAclsHandler(leader, parts.metadata(), AuthorizerProperties.isOn(parts.config())),
                 new DeleteAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
                 new CreateTopicsHandler(leader, newLeaders, parts.quotas()),
                 new CreatePartitionsHandler(leader, newLeaders, parts.quotas()),

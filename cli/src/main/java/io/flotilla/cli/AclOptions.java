@@ -1,5 +1,6 @@
 package io.flotilla.cli;
 
+import io.flotilla.broker.security.acl.HostPattern;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.message.CreateAclsRequest.Creation;
@@ -72,7 +73,10 @@ final class AclOptions {
     @Option(names = "--deny", description = "ACLs that deny, instead of ACLs that allow.")
     private boolean deny;
 
-    @Option(names = "--host", paramLabel = "IP", description = "The client's IP address (default: all).")
+    @Option(
+            names = "--host",
+            paramLabel = "IP",
+            description = "The client's IP address, or a range such as 10.0.0.0/8 (default: all).")
     private @Nullable String host;
 
     private record Resource(ResourceType type, String name) {}
@@ -82,6 +86,8 @@ final class AclOptions {
         require(user != null, "Name the user with --user.");
         require(!resources().isEmpty(), "Name a resource with --topic, --group, --transactional-id or --cluster.");
         require(namesOperations(), "Name the rights with --producer, --consumer or --operation.");
+        String hostProblem = host == null ? null : HostPattern.of(host).problem();
+        require(hostProblem == null, hostProblem + ".");
         return deletionFilters().stream()
                 .map(filter -> new Creation(
                         filter.resourceTypeFilter(),

@@ -46,6 +46,7 @@ class FlotillaTest extends CommandFixture {
             acl create --topic t --producer          | Name the user
             acl create --user a --topic t            | Name the rights
             acl create --user a --group g --operation write | WRITE does not apply to a GROUP
+            acl create --user a --topic t --producer --host app.example | do not match host names
             acl create --user a --topic t --operation eat   | 'eat' is not an operation
             acl delete                               | Name a user or a resource.
             quota create producer_byte_rate=1        | Name whom the quota limits

@@ -14,6 +14,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.sim.RequiredRights.Target;
 import io.flotilla.wire.frame.ErrorCode;
@@ -49,6 +50,8 @@ import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
+import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.UpdateFeaturesResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -300,7 +303,7 @@ class AclsTest {
     }
 
     @Test
-    void aclsWaitForFormatVersionTwo() {
+    void aclsWaitForFormatVersionTwoAndRangesForFour() {
         CalmCluster held = new CalmCluster(Map.of(
                 "authorizer.class.name",
                 AuthorizerProperties.STANDARD,
@@ -311,12 +314,57 @@ class AclsTest {
                 "feature.auto.upgrade.enable",
                 "false"));
         held.start(3);
-        CreateAclsRequest request =
-                new CreateAclsRequest(List.of(AclCluster.creation(cluster.admin, topic(Operation.READ), true)));
-        assertThat(held.ask(request, CreateAclsResponse.class, response -> response.results()
-                        .get(0)
-                        .errorCode()))
-                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(create(held, "10.0.0.7")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+
+        raiseFormat(held, 3);
+        assertThat(create(held, "*", "10.0.0.0/8")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(create(held, "::1")).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(create(held, "10.0.0.7", "0:0:0:0:0:0:0:1")).isEqualTo(ErrorCode.NONE);
+
+        raiseFormat(held, 4);
+        assertThat(held.image(1).acls().all()).hasSize(2);
+        assertThat(create(held, "10.0.0.0/8", "::1")).isEqualTo(ErrorCode.NONE);
+    }
+
+    private static ErrorCode create(CalmCluster on, String... hosts) {
+        CreateAclsRequest request = new CreateAclsRequest(
+                Stream.of(hosts).map(host -> onOrders(host, true)).toList());
+        return on.ask(request, CreateAclsResponse.class, response -> response.results()
+                .get(0)
+                .errorCode());
+    }
+
+    private static CreateAclsRequest.Creation onOrders(String host, boolean allows) {
+        return new CreateAclsRequest.Creation(
+                ResourceType.TOPIC.code(), "orders", (byte) 3, "User:ANONYMOUS", host, Operation.ALL.code(), (byte)
+                        (allows ? 3 : 2));
+    }
+
+    private static void raiseFormat(CalmCluster on, int level) {
+        UpdateFeaturesRequest request = UpdateFeaturesRequest.builder()
+                .featureUpdates(List.of(UpdateFeaturesRequest.Update.builder()
+                        .feature("flotilla.version")
+                        .maxVersionLevel((short) level)
+                        .build()))
+                .build();
+        assertThat(on.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode))
+                .isEqualTo(ErrorCode.NONE);
+        on.runUntil(
+                () -> Stream.of(1, 2, 3).allMatch(id -> on.image(id).features().formatVersion() == level));
+    }
+
+    /** Kafka once forgot ranges in the check for idempotent producers (KAFKA-20816). */
+    @Test
+    void aRangeDecidesForIdempotentProducersToo() {
+        SimClient client = cluster.client(List.of(), List.of());
+        InitProducerIdRequest init =
+                InitProducerIdRequest.builder().transactionalId(null).build();
+        cluster.create(List.of(onOrders("10.0.0.0/8", true), onOrders("10.2.0.0/16", false)));
+        calm.runUntil(() -> errors(cluster.ask(client, init)).isEmpty());
+
+        cluster.create(List.of(onOrders("10.1.0.0/16", false)));
+
+        assertThat(errors(cluster.ask(client, init))).containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
 
     @Test

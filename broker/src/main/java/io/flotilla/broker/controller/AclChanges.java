@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class AclChanges {
     /** Kafka's limit. */
-    private static final int MAX_CHANGES = 10_000;
+    public static final int MAX_CHANGES = 10_000;
     /** Each filter scans all ACLs on the metadata loop. */
     private static final long MAX_COMPARISONS = 100_000_000;
 
@@ -83,6 +83,10 @@ public final class AclChanges {
             throw new Refusal(
                     ErrorCode.INVALID_REQUEST,
                     "The only valid name for the CLUSTER resource is " + ResourceType.CLUSTER_NAME);
+        }
+        String hostProblem = acl.hosts().problem();
+        if (hostProblem != null) {
+            throw new Refusal(ErrorCode.INVALID_REQUEST, hostProblem);
         }
         if (!state.acls.all().contains(acl)) {
             changed.add(acl);

@@ -1,13 +1,11 @@
 package io.flotilla.broker.quota;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.flotilla.broker.security.IpAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +25,6 @@ public record QuotaEntity(
     public static final String IP = "ip";
     public static final List<String> TYPES = List.of(USER, CLIENT_ID, IP);
 
-    private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])";
-    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]+");
     private static final Comparator<String> NAMES = Comparator.nullsFirst(Comparator.naturalOrder());
     private static final Comparator<QuotaEntity> ORDER = Comparator.comparing(QuotaEntity::user, NAMES)
             .thenComparing(QuotaEntity::clientId, NAMES)
@@ -65,16 +60,11 @@ public record QuotaEntity(
      * @throws IllegalArgumentException if the text is not an IP address
      */
     public static String canonicalIp(String text) {
-        String problem = "'" + text + "' is not a valid IP address; host names are not accepted";
-        boolean isV6 = IPV6.matcher(text).matches();
-        if (!isV6 && !IPV4.matcher(text).matches()) {
-            throw new IllegalArgumentException(problem);
+        IpAddress address = IpAddress.parse(text);
+        if (address == null) {
+            throw new IllegalArgumentException("'" + text + "' is not a valid IP address; host names are not accepted");
         }
-        try {
-            return InetAddress.getByName(isV6 ? "[" + text + "]" : text).getHostAddress();
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(problem, e);
-        }
+        return address.toString();
     }
 
     /** Returns the names by type. */

@@ -1,5 +1,6 @@
 package io.flotilla.console.access;
 
+import io.flotilla.broker.security.acl.HostPattern;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.console.web.Links;
@@ -66,9 +67,9 @@ public record Acl(
             throw Refusal.badInput("An ACL needs a user, the name of a resource and at least one operation.");
         }
         String host = visit.text("host").strip();
-        if (!host.matches("\\*?|[\\d.]+|[\\p{XDigit}.]*:[\\p{XDigit}:.]+")) {
-            // The broker would store it, and no client would ever match.
-            throw Refusal.badInput("'" + host + "' is not an IP address. ACLs do not match host names.");
+        String hostProblem = host.isEmpty() ? null : HostPattern.of(host).problem();
+        if (hostProblem != null) {
+            throw Refusal.badInput(hostProblem + ".");
         }
         return visit.texts("operation").stream()
                 .map(operation -> new Acl(

@@ -3,9 +3,13 @@ package io.flotilla.broker.api.security;
 import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.AclChanges;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.HostPattern;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
@@ -14,6 +18,7 @@ import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreateAclsResponse;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -21,13 +26,18 @@ import org.jspecify.annotations.NullMarked;
 /** CreateAcls (30), versions 1 to 3. */
 @NullMarked
 public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsRequest, CreateAclsResponse> {
+    /** The format version from which all brokers match hosts by their bits. */
+    private static final int PARSED_HOSTS = 4;
+
+    private final MetadataCache metadata;
     private final boolean enabled;
 
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
-    public CreateAclsHandler(MetadataLeader leader, boolean enabled) {
+    public CreateAclsHandler(MetadataLeader leader, MetadataCache metadata, boolean enabled) {
         super(ApiKey.CREATE_ACLS, leader, (controller, request) -> controller
                 .acls()
                 .create(request));
+        this.metadata = metadata;
         this.enabled = enabled;
     }
 
@@ -36,10 +46,36 @@ public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsReq
         return Access.cluster(Operation.ALTER);
     }
 
+    /** The metadata leader may be an older broker, which would store any host, so this broker refuses the request itself. */
+    @Override
+    public boolean isLocal(CreateAclsRequest request) {
+        return hostThatOlderBrokersIgnore(request).isPresent();
+    }
+
     @Override
     public CompletableFuture<CreateAclsResponse> handle(RequestContext context, CreateAclsRequest request) {
         DescribeAclsHandler.requireAuthorizer(enabled);
+        Optional<HostPattern> tooNew = hostThatOlderBrokersIgnore(request);
+        if (tooNew.isPresent()) {
+            // The whole request fails: its allowances may be safe only together with its denials.
+            throw new ApiException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "The host '" + tooNew.get() + "' needs " + Feature.FORMAT.title() + " " + PARSED_HOSTS
+                            + ", because older brokers would ignore it. Finish the upgrade of all brokers, or name single addresses in"
+                            + " full, such as 10.1.2.3 or 0:0:0:0:0:0:0:1");
+        }
         return super.handle(context, request);
+    }
+
+    private Optional<HostPattern> hostThatOlderBrokersIgnore(CreateAclsRequest request) {
+        if (metadata.image().features().formatVersion() >= PARSED_HOSTS) {
+            return Optional.empty();
+        }
+        return request.creations().stream()
+                .limit(AclChanges.MAX_CHANGES)
+                .map(creation -> HostPattern.of(creation.host()))
+                .filter(HostPattern::needsParsing)
+                .findFirst();
     }
 
     @Override

@@ -7,10 +7,9 @@ import java.util.Comparator;
  * One rule: it allows or denies a principal, connecting from a host, an operation on resources.
  *
  * @param principal {@code User:*} for every user
- * @param host an IP address as Java prints it, or {@code *}; never resolved as a name
  * @param allows false for a denial
  */
-public record Acl(ResourcePattern pattern, Principal principal, String host, Operation operation, boolean allows)
+public record Acl(ResourcePattern pattern, Principal principal, HostPattern hosts, Operation operation, boolean allows)
         implements Comparable<Acl> {
     static final byte DENY = 2;
     static final byte ALLOW = 3;
@@ -21,6 +20,11 @@ public record Acl(ResourcePattern pattern, Principal principal, String host, Ope
             .thenComparing(Acl::host)
             .thenComparing(Acl::operation)
             .thenComparing(Acl::allows);
+
+    /** Takes any text as the host; see {@link HostPattern#problem}. */
+    public Acl(ResourcePattern pattern, Principal principal, String host, Operation operation, boolean allows) {
+        this(pattern, principal, HostPattern.of(host), operation, allows);
+    }
 
     /**
      * Returns the ACL that these fields of Kafka's protocol describe.
@@ -54,20 +58,25 @@ public record Acl(ResourcePattern pattern, Principal principal, String host, Ope
                 permissionType == ALLOW);
     }
 
+    /** The host as its author wrote it. Filters compare this text, as in Kafka. */
+    public String host() {
+        return hosts.toString();
+    }
+
     /** The number of the permission type in Kafka's protocol. */
     public byte permissionType() {
         return allows ? ALLOW : DENY;
     }
 
     /** Whether this ACL decides on the operation for its principal at this address. */
-    boolean decides(String address, Operation asked) {
+    boolean decides(ClientHost address, Operation asked) {
         return (operation == asked || operation == Operation.ALL || (allows && operation.implies(asked)))
-                && (host.equals(ResourcePattern.WILDCARD) || host.equals(address));
+                && hosts.matches(address);
     }
 
     /** Describes the rule without its resource, as in {@code ALLOW User:alice READ from * on LITERAL}. */
     public String describe() {
-        return (allows ? "ALLOW " : "DENY ") + principal + " " + operation + " from " + host
+        return (allows ? "ALLOW " : "DENY ") + principal + " " + operation + " from " + hosts
                 + (pattern.prefixed() ? " on PREFIXED" : " on LITERAL");
     }
 

@@ -78,7 +78,7 @@ public final class Acls {
                 : new Acls(next, gone ? literals.minus(pattern) : literals.plus(pattern, byPrincipal), prefixes);
     }
 
-    Verdict decide(Principal principal, String address, Operation operation, ResourceType type, String name) {
+    Verdict decide(Principal principal, ClientHost address, Operation operation, ResourceType type, String name) {
         Verdict verdict = decide(literals.get(new ResourcePattern(type, false, name)), principal, address, operation)
                 .and(decide(
                         literals.get(new ResourcePattern(type, false, ResourcePattern.WILDCARD)),
@@ -102,7 +102,7 @@ public final class Acls {
     private static Verdict decide(
             @Nullable Map<Principal, TreePSet<Acl>> byPrincipal,
             Principal principal,
-            String address,
+            ClientHost address,
             Operation operation) {
         return byPrincipal == null
                 ? Verdict.UNPROTECTED
@@ -110,7 +110,7 @@ public final class Acls {
                         .and(decide(byPrincipal.get(EVERY_USER), address, operation));
     }
 
-    private static Verdict decide(@Nullable Set<Acl> acls, String address, Operation operation) {
+    private static Verdict decide(@Nullable Set<Acl> acls, ClientHost address, Operation operation) {
         Verdict verdict = Verdict.NO_MATCH;
         if (acls != null) {
             for (Acl acl : acls) {
@@ -131,7 +131,7 @@ public final class Acls {
     }
 
     /** Whether an ACL allows the operation on some resource of the type, and no denial covers all that it allows. Scans all ACLs. */
-    boolean allowsAny(Principal principal, String address, Operation operation, ResourceType type) {
+    boolean allowsAny(Principal principal, ClientHost address, Operation operation, ResourceType type) {
         List<Acl> own = all.stream()
                 .filter(acl -> acl.pattern().type() == type
                         && (acl.principal().equals(principal) || acl.principal().equals(EVERY_USER))

@@ -40,7 +40,7 @@ public final class Authorizer {
         }
         Acls current = acls.get();
         return current != null
-                && switch (current.decide(principal, address, operation, type, name)) {
+                && switch (current.decide(principal, new ClientHost(address), operation, type, name)) {
                     case ALLOWED -> true;
                     case UNPROTECTED -> allowsUnprotected;
                     case NO_MATCH, DENIED -> false;
@@ -54,6 +54,6 @@ public final class Authorizer {
             return true;
         }
         Acls current = acls.get();
-        return current != null && current.allowsAny(principal, address, operation, type);
+        return current != null && current.allowsAny(principal, new ClientHost(address), operation, type);
     }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.security.Principal;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
@@ -36,8 +38,10 @@ class AuthorizerTest {
     private static final Principal ROOT = Principal.user("root");
     private static final List<Principal> PRINCIPALS =
             List.of(ALICE, Principal.user("bob"), Principal.user("*"), new Principal("Group", "alice"), ROOT);
-    private static final List<String> ADDRESSES = List.of("127.0.0.1", "127.0.0.2");
-    private static final List<String> HOSTS = List.of("*", "*", "127.0.0.1", "127.0.0.2", "localhost");
+    private static final List<String> ADDRESSES =
+            List.of("127.0.0.1", "127.0.0.2", "0:0:0:0:0:0:0:1", "2001:db8:0:0:0:0:0:7");
+    private static final List<String> HOSTS =
+            List.of("*", "*", "127.0.0.1", "127.0.0.2", "localhost", "::1", "::ffff:127.0.0.2", "2001:DB8::0007");
     private static final List<ResourceType> TYPES = List.of(ResourceType.TOPIC, ResourceType.TOPIC, ResourceType.GROUP);
     private static final List<Operation> OPERATIONS = List.of(Operation.values());
 
@@ -69,26 +73,63 @@ class AuthorizerTest {
         assertThat(allowed).as("both outcomes are common").isBetween(seeds * questions / 4, seeds * questions * 3 / 4);
     }
 
-    private void drawAcls(SplittableRandom random, StandardAuthorizer kafka) {
+    private void drawAcls(SplittableRandom random, StandardAuthorizer kafka) throws IOException {
         acls = Acls.NONE;
-        Map<Acl, Uuid> ids = new TreeMap<>();
+        Set<Acl> present = new TreeSet<>();
         for (int step = 1, steps = 1 << random.nextInt(9); step <= steps; step++) {
             Acl acl = new Acl(
                     new ResourcePattern(pick(random, TYPES), random.nextBoolean(), name(random)),
                     pick(random, PRINCIPALS),
-                    pick(random, HOSTS),
+                    random.nextInt(3) == 0 ? range(random) : pick(random, HOSTS),
                     random.nextInt(4) == 0 ? Operation.ALL : pick(random, OPERATIONS),
                     random.nextInt(4) > 0);
-            if (ids.putIfAbsent(acl, new Uuid(1, step)) == null) {
-                kafka.addAcl(ids.get(acl), toKafka(acl));
-                acls = acls.plus(acl);
-            }
+            present.add(acl);
+            acls = acls.plus(acl);
             if (random.nextInt(4) == 0) {
-                Acl removed = pick(random, List.copyOf(ids.keySet()));
-                kafka.removeAcl(ids.remove(removed));
+                Acl removed = pick(random, List.copyOf(present));
+                present.remove(removed);
                 acls = acls.minus(removed);
             }
         }
+        Set<Acl> spelledOut = new TreeSet<>();
+        for (Acl acl : present) {
+            for (String host : spellOut(acl.host())) {
+                spelledOut.add(new Acl(acl.pattern(), acl.principal(), host, acl.operation(), acl.allows()));
+            }
+        }
+        int id = 0;
+        for (Acl acl : spelledOut) {
+            kafka.addAcl(new Uuid(1, id++), toKafka(acl));
+        }
+    }
+
+    /** Half of the lengths are near the end, where the addresses differ. */
+    private static String range(SplittableRandom random) {
+        String address = pick(random, ADDRESSES);
+        int bits = address.contains(":") ? 128 : 32;
+        return address + "/" + (bits - random.nextInt(random.nextBoolean() ? 4 : bits + 1));
+    }
+
+    /** The Kafka of the tests compares hosts as text, so it also gets each client that a host stands for. */
+    private static List<String> spellOut(String host) throws IOException {
+        List<String> hosts = new ArrayList<>(List.of(host));
+        if (!host.equals("*") && !host.equals("localhost")) {
+            String[] parts = host.split("/", -1);
+            String network = binary(parts[0]);
+            String prefix = parts.length == 1 ? network : network.substring(0, Integer.parseInt(parts[1]));
+            for (String address : ADDRESSES) {
+                if (binary(address).length() == network.length()
+                        && binary(address).startsWith(prefix)) {
+                    hosts.add(address);
+                }
+            }
+        }
+        return hosts;
+    }
+
+    private static String binary(String address) throws IOException {
+        byte[] bytes = InetAddress.getByName(address).getAddress();
+        return new BigInteger(1, bytes).setBit(8 * bytes.length).toString(2).substring(1);
     }
 
     private boolean compareDecision(SplittableRandom random, StandardAuthorizer kafka, Authorizer ours, int seed)
