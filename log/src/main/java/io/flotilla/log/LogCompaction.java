@@ -175,7 +175,7 @@ public final class LogCompaction {
                 state.termStarts().from(state.firstIndex()),
                 state.producers().batchOffsets(state.committedIndex()),
                 store.rules().tombstonesBelow(offsetEverywhere),
-                state.transactions().aborted(0, state.endOffsetOf(end - 1)),
+                log.abortedTransactions(0, state.endOffsetOf(end - 1)),
                 store.rules().markersBelow(offsetEverywhere),
                 lastStableRecord(),
                 nowMs,

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
  * @param patched the same disk, for what stands beside a bad sector
  * @param reads runs what reads from files: so many at a time that writes and syncs find a thread
  * @param recheckMs how long what was written or checked may be sent to consumers without being checked again, in milliseconds
+ * @param formatVersion the newest format that files may be written in; it can rise at any time
  * @param cachedBytes bytes that all logs of the directory hold in memory
  * @param removals removes what a snapshot has replaced
  * @param onCommitMark told when a log's commit mark changes, once for each {@link PartitionLog#watchCommitMark}
@@ -33,6 +35,7 @@ public record LogStore(
         Executor blocking,
         Executor reads,
         LongSupplier recheckMs,
+        IntSupplier formatVersion,
         ByteBufAllocator allocator,
         AtomicLong cachedBytes,
         LogRules rules,

@@ -1,6 +1,5 @@
 package io.flotilla.log;
 
-import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.Configuration;
@@ -154,11 +153,6 @@ public abstract class LogView {
     public long lastStableOffset() {
         long unstable = Math.max(state.transactions().firstUnstableOffset(), state.logStartOffset());
         return Math.min(unstable, offsetAfter(state.committedIndex()));
-    }
-
-    /** The aborted transactions that may have records from one offset up to another, by first offset. */
-    public List<AbortedTransaction> abortedTransactions(long fromOffset, long toOffset) {
-        return state.transactions().aborted(fromOffset, toOffset);
     }
 
     /** The segments, oldest first; the last is the active one. */

@@ -1,11 +1,13 @@
 package io.flotilla.log;
 
+import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogFailedException;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.LogSnapshot;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.read.Tail;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
@@ -45,6 +47,7 @@ public final class PartitionLog extends LogView {
     private LogRepairs repairs;
     private LogCompaction compaction;
     private LogRetention retention;
+    private LogAborts aborts;
     private final Set<LogFlag> flags;
     private boolean appendedSinceTick;
 
@@ -71,6 +74,7 @@ public final class PartitionLog extends LogView {
         repairs = new LogRepairs(this, store, loop, writer);
         compaction = new LogCompaction(this, store, writer, snapshots, removals);
         retention = new LogRetention(this, writer, snapshots, store.rules(), listener);
+        aborts = new LogAborts(this, store, loop, snapshots);
         if (store.flusher().failure() != null) {
             writer.abandon(store.flusher().failure());
         } else {
@@ -140,6 +144,22 @@ public final class PartitionLog extends LogView {
     /** Whether more may be appended that can as well come later: not while much waits for a disk that gets nothing done. */
     public boolean hasRoom() {
         return store.flusher().hasRoom();
+    }
+
+    /**
+     * Reads like {@link #fetchToSend} for a {@code read_committed} consumer: the batches come with their aborted transactions. While a
+     * corrupt file of those is rebuilt, the result is {@link ReadResult.Unavailable}.
+     *
+     * @param limitOffset at most the last stable offset
+     */
+    public CompletableFuture<ReadResult> fetchCommitted(
+            long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
+        return aborts.withAborted(offset, () -> fetchToSend(offset, limitOffset, maxBytes, atLeastOne));
+    }
+
+    /** The aborted transactions that overlap these offsets now. Reading them may block, so do that on another thread. */
+    public AbortedSource abortedTransactions(long fromOffset, long toOffset) {
+        return aborts.source(fromOffset, toOffset);
     }
 
     // ---- Changes
@@ -219,6 +239,7 @@ public final class PartitionLog extends LogView {
             retention.releaseSegments();
         }
         snapshots.writeCommitted(state().committedIndex(), writer);
+        aborts.poll();
         settle();
     }
 
@@ -255,6 +276,7 @@ public final class PartitionLog extends LogView {
             return;
         }
         removals.tick(nowMs);
+        aborts.tick();
         reads().tick(nowMs);
         state().active().begunBy(nowMs);
         retention.rollIfOlderThan(config.segmentMs(), nowMs);

@@ -38,6 +38,8 @@ public final class LogFixture {
     /** The disk as the log sees it. */
     public FileSystem files = disk;
 
+    public Path root = ROOT;
+
     public final Tasks tasks = new Tasks();
     public final List<Long> durable = new ArrayList<>();
     public LogFailure failure;
@@ -75,7 +77,7 @@ public final class LogFixture {
 
     /** Where the files of the log are. */
     public Path path() {
-        return ROOT.resolve(ID.directoryName());
+        return root.resolve(ID.directoryName());
     }
 
     private Losses losses() {
@@ -87,7 +89,7 @@ public final class LogFixture {
 
     public OpenResult tryOpen() throws IOException {
         directory = LogDirectory.open(
-                files, ROOT, IDENTITY, tasks.background, tasks.background, UnpooledByteBufAllocator.DEFAULT, rules);
+                files, root, IDENTITY, tasks.background, tasks.background, UnpooledByteBufAllocator.DEFAULT, rules);
         directory.setRedoBytes(redoBytes);
         directory.setRecheckMs(recheckMs);
         return checksInFull

@@ -10,10 +10,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What compaction does with transactions and their markers. */
 class TransactionCompactionTest extends TransactionalLog {
+    @BeforeEach
+    void raiseFormat() throws IOException {
+        allowAbortFiles();
+    }
+
     /** Compacts again after {@code delete.retention.ms}. */
     private void compactLater(long everywhere) throws IOException {
         fixture.now += RETENTION_MS;
@@ -35,7 +41,7 @@ class TransactionCompactionTest extends TransactionalLog {
         assertThat(readCommitted()).containsExactly("a=plain", "b=committed");
         assertThat(records()).doesNotContain("a=aborted", "b=null");
         assertThat(markers()).as("markers share their keys").containsExactly(4L, 5L);
-        assertThat(fixture.log.abortedTransactions(0, 6)).isEmpty();
+        assertThat(aborted(0, 6)).isEmpty();
     }
 
     @Test
@@ -141,7 +147,7 @@ class TransactionCompactionTest extends TransactionalLog {
         }
         fixture.open();
         commitAll();
-        assertThat(fixture.log.abortedTransactions(0, Long.MAX_VALUE)).isEmpty();
+        assertThat(aborted(0, Long.MAX_VALUE)).isEmpty();
         assertThat(fixture.log.lastStableOffset()).isEqualTo(fixture.log.logEndOffset());
         assertThat(readCommitted()).isEqualTo(visible);
     }

@@ -66,7 +66,7 @@ class TransactionLogTest extends TransactionalLog {
         crash();
         fixture.closeAndReopen();
         assertThat(fixture.report.scannedBytes()).isZero();
-        assertThat(fixture.log.abortedTransactions(0, 3)).containsExactly(new AbortedTransaction(7, 0, 1));
+        assertThat(aborted(0, 3)).containsExactly(new AbortedTransaction(7, 0, 1));
         assertThat(fixture.log.producers().openTransactions())
                 .containsExactly(new OpenTransaction(8, (short) 0, -1, 2, startedMs));
         assertThat(fixture.log.producers().epoch(7)).isEqualTo((short) 3);
@@ -97,7 +97,7 @@ class TransactionLogTest extends TransactionalLog {
     }
 
     @Test
-    void retentionDropsAbortedTransactionsWithTheirMarkers() {
+    void retentionDropsAbortedTransactionsWithTheirMarkers() throws IOException {
         write(7, "a", "1");
         end(7, ABORT);
         write(7, "a", "2");
@@ -105,7 +105,7 @@ class TransactionLogTest extends TransactionalLog {
         end(7, ABORT);
         commitAll();
         fixture.log.retention().advanceLogStart(3);
-        assertThat(fixture.log.abortedTransactions(0, 4)).containsExactly(new AbortedTransaction(7, 2, 3));
+        assertThat(aborted(0, 4)).containsExactly(new AbortedTransaction(7, 2, 3));
     }
 
     @Test

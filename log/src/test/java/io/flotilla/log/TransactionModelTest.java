@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.index.AbortFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,10 @@ class TransactionModelTest extends TransactionalLog {
     void readersSeeExactlyTheCommittedRecords(RepetitionInfo repetition) throws IOException {
         random = new Random(repetition.getCurrentRepetition());
         for (int step = 0; step < STEPS; step++) {
+            // A third of the runs keep aborted transactions in the heap for a while, and then migrate.
+            if (step == (repetition.getCurrentRepetition() % 3 == 0 ? 150 : 0)) {
+                allowAbortFiles();
+            }
             step(step, repetition.getCurrentRepetition() % 2 == 0);
             assertThat(fixture.log.lastStableOffset()).isEqualTo(stableOffset());
             if (step % 10 == 0) {
@@ -69,16 +74,28 @@ class TransactionModelTest extends TransactionalLog {
             crash();
         } else if (choice < 90) {
             fixture.closeAndReopen();
+        } else if (choice < 93) {
+            loseAnAbortFile();
         } else if (compacts) {
             fixture.now += RETENTION_MS;
             fixture.tasks.runAll();
             if (plan(0, EVERYWHERE) != null) {
+                // It has corrupt files rebuilt, which would fail this compaction.
+                readCommitted();
                 compact(EVERYWHERE);
                 compacted = true;
             }
         } else {
             fixture.log.retention().advanceLogStart(random.nextInt(highWatermark + 1));
             fixture.tasks.runAll();
+        }
+    }
+
+    private void loseAnAbortFile() throws IOException {
+        fixture.tasks.runAll();
+        List<AbortFile> files = fixture.log.state().transactions().aborted().files();
+        if (!files.isEmpty()) {
+            fixture.disk.delete(files.get(random.nextInt(files.size())).path(fixture.path()));
         }
     }
 

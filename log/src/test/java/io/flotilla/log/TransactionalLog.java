@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.index.AbortIndex;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.record.BatchCursor;
@@ -21,6 +22,15 @@ import java.util.Set;
 abstract class TransactionalLog extends CompactedLog {
     static final boolean COMMIT = true;
     static final boolean ABORT = false;
+    private static final int MAX_RETRIES = 20;
+
+    void allowAbortFiles() throws IOException {
+        fixture.directory.raiseFormat(AbortIndex.SINCE_FORMAT);
+    }
+
+    List<AbortedTransaction> aborted(long fromOffset, long toOffset) throws IOException {
+        return fixture.log.abortedTransactions(fromOffset, toOffset).between(fromOffset, toOffset);
+    }
 
     void write(long producerId, String key, String value) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
@@ -68,14 +78,22 @@ abstract class TransactionalLog extends CompactedLog {
 
     /** Returns the visible records as {@code key=value}. Filters each fetch by its own aborted transactions, like Kafka's consumer. */
     static List<String> readCommitted(LogFixture replica, int maxBytes) {
+        return readCommitted(replica, replica.log.logStartOffset(), replica.log.lastStableOffset(), maxBytes);
+    }
+
+    /** Retries a fetch that finds corrupt files of aborted transactions. */
+    static List<String> readCommitted(LogFixture replica, long fromOffset, long toOffset, int maxBytes) {
         PartitionLog log = replica.log;
         List<String> visible = new ArrayList<>();
-        long offset = log.logStartOffset();
-        while (offset < log.lastStableOffset()) {
-            ReadResult.Batches batches =
-                    (ReadResult.Batches) replica.await(log.fetchToSend(offset, log.lastStableOffset(), maxBytes, true));
+        long offset = fromOffset;
+        while (offset < toOffset) {
+            ReadResult result = replica.await(log.fetchCommitted(offset, toOffset, maxBytes, true));
+            for (int retries = 0; result instanceof ReadResult.Unavailable && retries < MAX_RETRIES; retries++) {
+                result = replica.await(log.fetchCommitted(offset, toOffset, maxBytes, true));
+            }
+            ReadResult.Batches batches = (ReadResult.Batches) result;
             long next = log.offsetAfter(batches.lastIndex());
-            Deque<AbortedTransaction> listed = new ArrayDeque<>(log.abortedTransactions(offset, next));
+            Deque<AbortedTransaction> listed = new ArrayDeque<>(batches.aborted());
             Set<Long> aborted = new HashSet<>();
             BatchCursor cursor = new BatchCursor().wrap(batches.bytes());
             while (cursor.next() == BatchCursor.Step.BATCH) {
@@ -118,6 +136,7 @@ abstract class TransactionalLog extends CompactedLog {
     LogFixture newFollower() throws IOException {
         LogFixture follower = new LogFixture();
         follower.open();
+        follower.directory.raiseFormat(fixture.directory.identity().formatVersion());
         follower.log.installSnapshot(fixture.log.snapshotForInstall().bytes());
         follower.tasks.runAll();
         return follower;

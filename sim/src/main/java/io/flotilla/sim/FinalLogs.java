@@ -6,7 +6,7 @@ import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectIndex;
@@ -82,11 +82,6 @@ final class FinalLogs {
         return reading == 0;
     }
 
-    /** The aborted transactions that a log or an object knows between two offsets. */
-    private interface Aborted {
-        List<AbortedTransaction> between(long fromOffset, long toOffset);
-    }
-
     private final class Reading {
         private final SimBroker broker;
         private final Replica replica;
@@ -116,9 +111,7 @@ final class FinalLogs {
             }
             log.readEntries(index, log.committedIndex(), CHUNK_BYTES).whenComplete((result, failure) -> {
                 if (result instanceof ReadResult.Batches batches) {
-                    add(batches.bytes(), log::abortedTransactions, records);
-                    batches.bytes().release();
-                    readFrom(batches.lastIndex() + 1);
+                    addAndContinue(batches, index);
                 } else if (result instanceof ReadResult.Damaged damaged) {
                     // The scrub must find it unaided, unless it is out of the scrub's range.
                     if (isBeforeLeadersLog(replica.id(), index)) {
@@ -138,7 +131,22 @@ final class FinalLogs {
             });
         }
 
-        private void add(ByteBuf bytes, Aborted aborted, List<Event.Stored> to) {
+        private void addAndContinue(ReadResult.Batches batches, long index) {
+            List<Event.Stored> read = new ArrayList<>();
+            try {
+                add(batches.bytes(), log.abortedTransactions(0, Long.MAX_VALUE), read);
+            } catch (IOException e) {
+                // The log rebuilds the file of aborted transactions meanwhile.
+                replica.loop().schedule(() -> readFrom(index), LOOK_AGAIN_MS);
+                return;
+            } finally {
+                batches.bytes().release();
+            }
+            records.addAll(read);
+            readFrom(batches.lastIndex() + 1);
+        }
+
+        private void add(ByteBuf bytes, AbortedSource aborted, List<Event.Stored> to) throws IOException {
             BatchCursor cursor = new BatchCursor().wrap(bytes);
             while (cursor.next() == BatchCursor.Step.BATCH) {
                 RecordBatch batch = cursor.batch();
@@ -167,7 +175,7 @@ final class FinalLogs {
         }
 
         /** By the state that fetches go by. Compaction can change it, so it counts only in the turn that completes the read. */
-        private Event.Visibility visibility(RecordBatch batch, Aborted ranges) {
+        private Event.Visibility visibility(RecordBatch batch, AbortedSource ranges) throws IOException {
             if (batch.baseOffset() >= log.lastStableOffset()) {
                 return Event.Visibility.UNSTABLE;
             }

@@ -34,6 +34,8 @@ import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.JoinGroupResponse;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.ListTransactionsResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -296,8 +298,16 @@ class TransactionRequestsTest {
 
     /** Returns the first offsets of the topic's aborted transactions. */
     private List<Long> aborted(int broker) {
-        return replica(broker, TOPIC).log().abortedTransactions(0, Long.MAX_VALUE).stream()
-                .map(AbortedTransaction::firstOffset)
-                .toList();
+        try {
+            return replica(broker, TOPIC)
+                    .log()
+                    .abortedTransactions(0, Long.MAX_VALUE)
+                    .between(0, Long.MAX_VALUE)
+                    .stream()
+                    .map(AbortedTransaction::firstOffset)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -12,6 +12,7 @@ import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.compact.Compactor.Progress;
 import io.flotilla.log.compact.Retention;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.index.CorruptAbortFileException;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.rate.RateLimiter;
@@ -228,7 +229,7 @@ public final class Compaction {
 
     private void failed(Throwable cause) {
         boolean gone = !replica.isServing();
-        if (cause instanceof ShortageException || gone) {
+        if (cause instanceof ShortageException || cause instanceof CorruptAbortFileException || gone) {
             LOG.info("{}: compaction is postponed: {}", replica.name(), cause.toString());
             close(Outcome.GIVEN_UP);
             return;

@@ -264,9 +264,9 @@ public final class Replica extends ReplicaView {
         return records.readToSend(offset, readable(), maxBytes, atLeastOne);
     }
 
-    /** Reads like {@link #read}, up to the last stable offset. */
+    /** Reads like {@link #read}, up to the last stable offset and with the aborted transactions. */
     public CompletableFuture<ReadResult> readStable(long offset, int maxBytes, boolean atLeastOne) {
-        return records.readToSend(offset, lastStableOffset, maxBytes, atLeastOne);
+        return records.readCommitted(offset, lastStableOffset, maxBytes, atLeastOne);
     }
 
     /** Like {@link PartitionLog#findByTimestamp}, tiered records included. Fails on any thread if the object store does. */

@@ -41,6 +41,16 @@ final class ReplicaReads {
                 from -> log.fetchToSend(from, limitOffset, maxBytes, atLeastOne));
     }
 
+    /** Reads like {@link #readToSend}, with the aborted transactions that overlap the batches. */
+    CompletableFuture<ReadResult> readCommitted(long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
+        return read(
+                offset,
+                limitOffset,
+                maxBytes,
+                atLeastOne,
+                from -> log.fetchCommitted(from, limitOffset, maxBytes, atLeastOne));
+    }
+
     /** Reads at least one batch into memory, and waits for the object store if it must. */
     CompletableFuture<ReadResult> readCopy(long offset, long limitOffset, int maxBytes) {
         return read(offset, limitOffset, maxBytes, true, from -> log.fetch(from, limitOffset, maxBytes, true))

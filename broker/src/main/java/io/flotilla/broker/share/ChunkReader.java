@@ -1,9 +1,7 @@
 package io.flotilla.broker.share;
 
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.log.PartitionLog;
 import io.flotilla.log.fs.FileBytes;
-import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
@@ -103,7 +101,6 @@ final class ChunkReader {
 
     private record Outcome(@Nullable Chunk chunk, boolean full, ErrorCode error) {}
 
-    /** Runs in the turn that completes the read, so no compaction comes between the records and their aborted transactions. */
     private CompletionStage<Outcome> index(long offset, ReadResult result) {
         if (result instanceof ReadResult.Tiered tiered && tiered.bytes().isReadable()) {
             Chunk read = Chunk.of(offset, tiered.bytes(), readCommitted ? tiered.aborted() : List.of());
@@ -116,12 +113,10 @@ final class ChunkReader {
         if (!(result instanceof ReadResult.Batches batches) || !batches.bytes().isReadable()) {
             return CompletableFuture.completedFuture(new Outcome(null, false, errorOf(result)));
         }
-        PartitionLog log = replica.log();
-        List<AbortedTransaction> aborted =
-                readCommitted ? log.abortedTransactions(offset, log.offsetAfter(batches.lastIndex())) : List.of();
         Executor executor = FileBytes.areIn(batches.bytes()) ? blocking : Runnable::run;
         return CompletableFuture.supplyAsync(
-                        () -> new Outcome(Chunk.of(offset, batches.bytes(), aborted), batches.full(), ErrorCode.NONE),
+                        () -> new Outcome(
+                                Chunk.of(offset, batches.bytes(), batches.aborted()), batches.full(), ErrorCode.NONE),
                         executor)
                 .whenComplete((outcome, thrown) -> {
                     if (thrown != null) {

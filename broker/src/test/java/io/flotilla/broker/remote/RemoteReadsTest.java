@@ -59,7 +59,15 @@ class RemoteReadsTest {
         FileRange range = new FileRange(Path.of("/"), base, 0, segment.readableBytes(), true);
         SmallFiles.write(disk, range.file(), segment.nioBuffer());
         ObjectWriter.Plan plan = new ObjectWriter.Plan(
-                origin, TERM, 0, 0, base, endOffset, 8 << 10, List.of(new EpochStart(TERM, 0)), List.of());
+                origin,
+                TERM,
+                0,
+                0,
+                base,
+                endOffset,
+                8 << 10,
+                List.of(new EpochStart(TERM, 0)),
+                (from, to) -> List.of());
         PreparedObject object = ObjectWriter.prepare(disk, List.of(range), plan).orElseThrow();
         store.put(object.object().key(), object);
         objects.add(object.object());

@@ -56,7 +56,7 @@ public final class CompactedScan {
         }
         places.pass(batch);
         if (EmptyBatch.is(batch)) {
-            long abort = state.transactions().lastAbortBelow(batch.nextOffset());
+            long abort = state.transactions().aborted().recent().lastMarkerBelow(batch.nextOffset());
             lastRemovedAbort = abort >= batch.baseOffset() ? abort : lastRemovedAbort;
         }
         hasRecords |= !batch.isRaftEntry() && batch.recordCount() > 0;

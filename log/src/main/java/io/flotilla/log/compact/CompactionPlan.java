@@ -1,6 +1,6 @@
 package io.flotilla.log.compact;
 
-import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.snapshot.SegmentState;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ public record CompactionPlan(
         List<TermStart> terms,
         long[] producerBatches,
         long tombstonesBelow,
-        List<AbortedTransaction> aborted,
+        AbortedSource aborted,
         long markersBelow,
         long lastOffset,
         long nowMs,

@@ -121,6 +121,11 @@ final class DirectoryIdentity {
         }
     }
 
+    /** The newest format that files may be written in. Any thread. */
+    int formatVersion() {
+        return identity == null ? 1 : identity.formatVersion();
+    }
+
     MetaProperties get() {
         return identity;
     }

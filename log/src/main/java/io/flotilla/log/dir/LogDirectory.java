@@ -90,7 +90,7 @@ public final class LogDirectory {
         this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, this::fenced);
         this.redo = new DirectoryRedo(this.files, path, flusher, syncing);
         this.removals = new PacedRemovals(this.files, blocking);
-        this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals);
+        this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals, identity::formatVersion);
         this.space = new SpaceWatch(path, flusher);
         this.names = new DirectorySync(this.files, path);
     }

@@ -45,6 +45,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,7 @@ final class OpenLogs {
     private final ByteBufAllocator allocator;
     private final LogRules rules;
     private final PacedRemovals removals;
+    private final IntSupplier formatVersion;
     private final Map<String, PartitionLog> open = new ConcurrentSkipListMap<>();
     private final AtomicLong cachedBytes = new AtomicLong();
     private final OpenSegments segments = new OpenSegments();
@@ -85,7 +87,8 @@ final class OpenLogs {
             Executor blocking,
             ByteBufAllocator allocator,
             LogRules rules,
-            PacedRemovals removals) {
+            PacedRemovals removals,
+            IntSupplier formatVersion) {
         this.files = files;
         this.patched = new PatchedFiles(files);
         this.flusher = flusher;
@@ -94,6 +97,7 @@ final class OpenLogs {
         this.allocator = allocator;
         this.rules = rules;
         this.removals = removals;
+        this.formatVersion = formatVersion;
     }
 
     /** The files that these logs keep open for appends. */
@@ -197,7 +201,15 @@ final class OpenLogs {
         long insistOn = request.losses() == Losses.ACCEPTED ? 0 : commitMark;
         return recover(
                 request,
-                new Recovery(patched, request.files(), request.config(), insistOn, nowMs, lastStop, request.losses()),
+                new Recovery(
+                        patched,
+                        request.files(),
+                        request.config(),
+                        insistOn,
+                        nowMs,
+                        lastStop,
+                        request.losses(),
+                        formatVersion.getAsInt()),
                 journal);
     }
 
@@ -300,6 +312,7 @@ final class OpenLogs {
                 blocking,
                 reads,
                 () -> recheckMs,
+                formatVersion,
                 allocator,
                 cachedBytes,
                 rules,

@@ -17,9 +17,14 @@ public final class SmallFiles {
 
     /** All bytes of a file. */
     public static byte[] read(FileSystem files, Path file) throws IOException {
+        return read(files, file, MOST_BYTES);
+    }
+
+    /** All bytes of a file that may have up to {@code maxBytes}. */
+    public static byte[] read(FileSystem files, Path file, int maxBytes) throws IOException {
         try (FileHandle handle = files.open(file, FileSystem.Access.READ)) {
             long size = handle.size();
-            if (size > MOST_BYTES) {
+            if (size > maxBytes) {
                 throw new IOException(file + " has " + size + " bytes, more than it can have");
             }
             ByteBuffer content = ByteBuffer.allocate((int) size);

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The aborted transactions of one log, in the order of their markers, at 32 bytes each. Not thread-safe. */
+/** Aborted transactions in the heap, in the order of their markers, at 32 bytes each. Not thread-safe. */
 @NullMarked
 public final class AbortedTransactions {
     private static final int PRODUCER = 0;
@@ -20,7 +20,31 @@ public final class AbortedTransactions {
     private static final int STRIDE = 4;
 
     private long[] entries = {};
+
+    /** Dropped entries at the start of the array. */
+    private int dropped;
+
     private int size;
+
+    public int size() {
+        return size;
+    }
+
+    public AbortedTransaction get(int entry) {
+        return new AbortedTransaction(get(entry, PRODUCER), get(entry, FIRST), get(entry, MARKER));
+    }
+
+    long floorOffset(int entry) {
+        return get(entry, FLOOR);
+    }
+
+    /** Returns a copy of the oldest ones. */
+    AbortedTransactions head(int count) {
+        AbortedTransactions head = new AbortedTransactions();
+        head.entries = Arrays.copyOfRange(entries, dropped * STRIDE, (dropped + count) * STRIDE);
+        head.size = count;
+        return head;
+    }
 
     public boolean isEmpty() {
         return size == 0;
@@ -32,10 +56,10 @@ public final class AbortedTransactions {
      * @param floorOffset no transaction that aborts from now on, this one included, begins below it
      */
     public void add(long producerId, long firstOffset, long markerOffset, long floorOffset) {
-        if (size * STRIDE == entries.length) {
-            entries = Arrays.copyOf(entries, Math.max(2, size + size / 2) * STRIDE);
+        if ((dropped + size) * STRIDE == entries.length) {
+            resize(Math.max(2, size + size / 2));
         }
-        int at = size++ * STRIDE;
+        int at = (dropped + size++) * STRIDE;
         entries[at + PRODUCER] = producerId;
         entries[at + FIRST] = firstOffset;
         entries[at + MARKER] = markerOffset;
@@ -47,7 +71,7 @@ public final class AbortedTransactions {
         List<AbortedTransaction> found = new ArrayList<>();
         for (int i = countBelow(fromOffset); i < size && get(i, FLOOR) < toOffset; i++) {
             if (get(i, FIRST) < toOffset) {
-                found.add(new AbortedTransaction(get(i, PRODUCER), get(i, FIRST), get(i, MARKER)));
+                found.add(get(i));
             }
         }
         found.sort(Comparator.comparingLong(AbortedTransaction::firstOffset));
@@ -68,10 +92,16 @@ public final class AbortedTransactions {
     /** Removes those whose marker is below an offset. */
     public void dropBelow(long offset) {
         int count = countBelow(offset);
-        if (count > 0) {
-            entries = Arrays.copyOfRange(entries, count * STRIDE, size * STRIDE);
-            size -= count;
+        dropped += count;
+        size -= count;
+        if (dropped > size) {
+            resize(size);
         }
+    }
+
+    private void resize(int capacity) {
+        entries = Arrays.copyOfRange(entries, dropped * STRIDE, (dropped + capacity) * STRIDE);
+        dropped = 0;
     }
 
     /** Writes those whose marker is below an offset: count int32; each: producer id, first, marker and floor offset, all int64. */
@@ -79,7 +109,7 @@ public final class AbortedTransactions {
         int count = countBelow(endOffset);
         out.writeInt(count);
         for (int i = 0; i < count * STRIDE; i++) {
-            out.writeLong(entries[i]);
+            out.writeLong(entries[dropped * STRIDE + i]);
         }
     }
 
@@ -91,10 +121,10 @@ public final class AbortedTransactions {
     }
 
     private long get(int entry, int field) {
-        return entries[entry * STRIDE + field];
+        return entries[(dropped + entry) * STRIDE + field];
     }
 
-    private int countBelow(long markerOffset) {
+    int countBelow(long markerOffset) {
         int low = 0;
         int high = size;
         while (low < high) {

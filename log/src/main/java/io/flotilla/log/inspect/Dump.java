@@ -2,7 +2,9 @@ package io.flotilla.log.inspect;
 
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.index.AbortFile;
 import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.index.CorruptAbortFileException;
 import io.flotilla.log.index.IndexFiles;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.meta.HardStateJournal;
@@ -103,6 +105,7 @@ public final class Dump {
                 || name.endsWith(Quarantine.SUFFIX)
                 || name.endsWith(SegmentFiles.INDEX)
                 || name.endsWith(SegmentFiles.TIME_INDEX)
+                || SegmentFiles.number(name, AbortFile.SUFFIX) >= 0
                 || name.endsWith(SegmentFiles.SNAPSHOT);
     }
 
@@ -125,6 +128,8 @@ public final class Dump {
                 offsetIndex(file);
             } else if (name.endsWith(SegmentFiles.SNAPSHOT)) {
                 snapshot(file);
+            } else if (SegmentFiles.number(name, AbortFile.SUFFIX) >= 0) {
+                abortFile(file);
             } else {
                 segment(file);
             }
@@ -269,7 +274,7 @@ public final class Dump {
     private void snapshot(Path file) throws IOException {
         Snapshot snapshot;
         try {
-            snapshot = Snapshot.decode(SmallFiles.read(files, file));
+            snapshot = Snapshot.read(files, file);
         } catch (InvalidSnapshotException e) {
             problem(0, "the snapshot cannot be read: " + e.getMessage());
             return;
@@ -315,12 +320,34 @@ public final class Dump {
                     .with("firstOffset", open.firstOffset())
                     .withTime("started", open.startedMs()));
         }
-        for (AbortedTransaction aborted : producers.transactions().aborted(0, Long.MAX_VALUE)) {
-            out.accept(new Fact("aborted-transaction")
-                    .with("producerId", aborted.producerId())
-                    .with("firstOffset", aborted.firstOffset())
-                    .with("markerOffset", aborted.markerOffset()));
+        for (AbortFile file : producers.transactions().aborted().files()) {
+            out.accept(new Fact("aborted-file")
+                    .with("firstMarker", file.firstMarker())
+                    .with("lastMarker", file.lastMarker())
+                    .with("entries", file.count()));
         }
+        producers
+                .transactions()
+                .aborted()
+                .recent()
+                .overlapping(0, Long.MAX_VALUE)
+                .forEach(this::aborted);
+    }
+
+    private void abortFile(Path file) throws IOException {
+        try {
+            AbortFile.describe(files, file, baseOffset(file, AbortFile.SUFFIX))
+                    .read(files, file.toAbsolutePath().getParent(), 0, Long.MAX_VALUE, this::aborted);
+        } catch (CorruptAbortFileException e) {
+            problem(0, e.reason());
+        }
+    }
+
+    private void aborted(AbortedTransaction aborted) {
+        out.accept(new Fact("aborted-transaction")
+                .with("producerId", aborted.producerId())
+                .with("firstOffset", aborted.firstOffset())
+                .with("markerOffset", aborted.markerOffset()));
     }
 
     private void journal(Path file) throws IOException {

@@ -1,7 +1,8 @@
 package io.flotilla.log.inspect;
 
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.index.AbortFile;
+import io.flotilla.log.index.CorruptAbortFileException;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.TermRule;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
@@ -92,6 +93,19 @@ final class PartitionCheck {
         if (!broken) {
             checkEnd(newest, present);
         }
+        if (newest != null) {
+            checkAbortFiles(newest);
+        }
+    }
+
+    private void checkAbortFiles(Snapshot snapshot) throws IOException {
+        for (AbortFile file : snapshot.aborted().files()) {
+            try {
+                file.read(files, directory, 0, Long.MAX_VALUE, transaction -> {});
+            } catch (CorruptAbortFileException e) {
+                note(file.path(directory), e.reason() + ": the broker rebuilds it from the segments");
+            }
+        }
     }
 
     /** The first of a snapshot's segments that is there: retention may have gone on since. */
@@ -133,7 +147,7 @@ final class PartitionCheck {
         for (long index : SegmentFiles.numbers(files, directory, SegmentFiles.SNAPSHOT)) {
             Path file = SegmentFiles.snapshot(directory, index);
             try {
-                Snapshot snapshot = Snapshot.decode(SmallFiles.read(files, file));
+                Snapshot snapshot = Snapshot.read(files, file);
                 if (snapshot.index() == index && !snapshot.segments().isEmpty()) {
                     snapshots.put(index, snapshot);
                 } else {

@@ -15,8 +15,18 @@ public sealed interface ReadResult {
      * @param lastIndex index of the last entry passed: the next read starts after it. Below {@code firstIndex} when empty.
      *     A fetch may pass Raft entries that {@code bytes} does not hold
      * @param full the same read will never return more: the next batch exceeds its limit, or stands in another file
+     * @param aborted the aborted transactions that overlap them, by first offset; empty unless the read asked for them
      */
-    record Batches(ByteBuf bytes, long firstIndex, long lastIndex, boolean full) implements ReadResult {}
+    record Batches(ByteBuf bytes, long firstIndex, long lastIndex, boolean full, List<AbortedTransaction> aborted)
+            implements ReadResult {
+        public Batches(ByteBuf bytes, long firstIndex, long lastIndex, boolean full) {
+            this(bytes, firstIndex, lastIndex, full, List.of());
+        }
+
+        public Batches with(List<AbortedTransaction> transactions) {
+            return transactions.isEmpty() ? this : new Batches(bytes, firstIndex, lastIndex, full, transactions);
+        }
+    }
 
     /**
      * Whole batches from the object store.

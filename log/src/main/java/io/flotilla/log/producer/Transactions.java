@@ -1,5 +1,6 @@
 package io.flotilla.log.producer;
 
+import io.flotilla.log.index.AbortIndex;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.AbortedTransactions;
 import io.netty.buffer.ByteBuf;
@@ -50,7 +51,7 @@ public final class Transactions {
     private final Deque<Undecided> ended = new ArrayDeque<>(0);
 
     /** Includes ended ones; no read below the last stable offset overlaps those. */
-    private final AbortedTransactions aborted = new AbortedTransactions();
+    private final AbortIndex aborted = new AbortIndex();
 
     Transactions() {}
 
@@ -80,14 +81,15 @@ public final class Transactions {
         return undecided.isEmpty() ? Long.MAX_VALUE : undecided.firstEntry().getValue().startedMs;
     }
 
-    /** Returns the aborted transactions that may have records from one offset up to another, by first offset. */
-    public List<AbortedTransaction> aborted(long fromOffset, long toOffset) {
-        return aborted.overlapping(fromOffset, toOffset);
+    public AbortIndex aborted() {
+        return aborted;
     }
 
-    /** Returns the offset of the last marker below an offset that ends a listed aborted transaction, or -1. */
-    public long lastAbortBelow(long offset) {
-        return aborted.lastMarkerBelow(offset);
+    /** Opens a transaction again whose marker may be lost. Does nothing if the producer has an open one. */
+    public void reopen(long producerId, long firstOffset) {
+        if (!isOpen(producerId)) {
+            appendBatch(producerId, firstOffset, 0);
+        }
     }
 
     /** Whether any marker waits for its commit. */
@@ -104,7 +106,7 @@ public final class Transactions {
 
     /** Undoes the batches and markers from an offset on, none of which is committed. */
     public void truncateFrom(long offset) {
-        aborted.truncateFrom(offset);
+        aborted.recent().truncateFrom(offset);
         while (!ended.isEmpty() && ended.getLast().markerOffset >= offset) {
             ended.removeLast().markerOffset = NO_MARKER;
         }
@@ -115,7 +117,7 @@ public final class Transactions {
 
     /** Forgets the aborted transactions whose marker is below an offset. The log must hold none of their records. */
     public void forgetAbortedBelow(long offset) {
-        aborted.dropBelow(offset);
+        aborted.forgetBelow(offset);
     }
 
     /** Forgets the open transactions that have no batch from an offset on. The caller must know that they were decided. */
@@ -129,7 +131,7 @@ public final class Transactions {
     }
 
     boolean isEmpty() {
-        return undecided.isEmpty() && aborted.isEmpty();
+        return undecided.isEmpty() && aborted.recent().isEmpty();
     }
 
     /** Returns those without a marker, oldest first. */
@@ -156,15 +158,16 @@ public final class Transactions {
             transaction.markerOffset = offset;
             ended.addLast(transaction);
             if (!commit) {
-                aborted.add(producerId, transaction.firstOffset, offset, firstUnstableOffset());
+                aborted.recent().add(producerId, transaction.firstOffset, offset, firstUnstableOffset());
             }
         }
     }
 
     /**
      * Writes the state of a committed log that ends at an offset: the open transactions (count int32; each: producer id, first offset
-     * and start time, all int64), then the {@link AbortedTransactions}. A transaction that spans the offset and is known to have
-     * committed is left out, because readers may see its records in any case.
+     * and start time, all int64), then the {@link AbortedTransactions} in the heap. A transaction that spans the offset is left out if it is
+     * known to have committed, because readers may see its records in any case. So is an aborted one that has moved to a file: a follower
+     * gets no records below the offset, and finds the others in its own entries.
      */
     void writeTo(ByteBuf out, long endOffset) {
         List<Undecided> spanning = new ArrayList<>();
@@ -173,7 +176,7 @@ public final class Transactions {
                 spanning.add(transaction);
             }
         }
-        for (AbortedTransaction transaction : aborted.overlapping(endOffset, endOffset)) {
+        for (AbortedTransaction transaction : aborted.recent().overlapping(endOffset, endOffset)) {
             if (!undecided.containsKey(transaction.firstOffset())) {
                 spanning.add(new Undecided(transaction.producerId(), transaction.firstOffset(), 0));
             }
@@ -183,13 +186,13 @@ public final class Transactions {
             out.writeLong(transaction.producerId).writeLong(transaction.firstOffset);
             out.writeLong(transaction.startedMs);
         }
-        aborted.writeTo(out, endOffset);
+        aborted.recent().writeTo(out, endOffset);
     }
 
     void readFrom(ByteBuf in) {
         for (int count = in.readInt(); count > 0; count--) {
             appendBatch(in.readLong(), in.readLong(), in.readLong());
         }
-        aborted.readFrom(in);
+        aborted.recent().readFrom(in);
     }
 }

@@ -4,7 +4,6 @@ import io.flotilla.log.compact.CompactedScan;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
-import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.inspect.LogEnd;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.model.Damage;
@@ -62,6 +61,7 @@ public final class Recovery {
     private final long nowMs;
     private final LastStop lastStop;
     private final Losses losses;
+    private final AbortRecovery aborts;
     private final List<String> notes = new ArrayList<>();
 
     /** The files that were found, and the base offsets of the segments among them. */
@@ -91,6 +91,7 @@ public final class Recovery {
      * @param nowMs the present time
      * @param lastStop how the directory was last closed
      * @param losses whether what cannot be trusted may be cut; once that is accepted, nothing counts as committed
+     * @param formatVersion the newest format that files may be written in
      */
     public Recovery(
             FileSystem files,
@@ -99,7 +100,8 @@ public final class Recovery {
             long commitMark,
             long nowMs,
             LastStop lastStop,
-            Losses losses) {
+            Losses losses,
+            int formatVersion) {
         this.files = files;
         this.logFiles = logFiles;
         this.directory = logFiles.directory();
@@ -108,6 +110,7 @@ public final class Recovery {
         this.nowMs = nowMs;
         this.lastStop = lastStop;
         this.losses = losses;
+        this.aborts = new AbortRecovery(files, directory, formatVersion);
     }
 
     /**
@@ -160,7 +163,7 @@ public final class Recovery {
         for (int i = indexes.size() - 1; i >= 0 && (good.isEmpty() || !notes.isEmpty()); i--) {
             Path file = SegmentFiles.snapshot(directory, indexes.get(i));
             try {
-                good.add(Snapshot.decode(SmallFiles.read(files, file)));
+                good.add(Snapshot.read(files, file));
             } catch (InvalidSnapshotException e) {
                 notes.add(file.getFileName() + " is corrupt (" + e.getMessage() + ")");
             }
@@ -256,6 +259,8 @@ public final class Recovery {
             state.compacted(number, number + scan.segments(), scan.state());
             state.transactions().forgetAbortedBelow(scan.lastRemovedAbort() + 1);
             compactedTo = state.endOffsetOf(number);
+            // A consumer must never get a range whose marker is gone.
+            state.transactions().aborted().invalidate(segment.baseOffset(), compactedTo);
             return true;
         }
     }
@@ -268,7 +273,12 @@ public final class Recovery {
         int number = state.segments().indexOf(segment);
         if (losses == Losses.ACCEPTED) {
             notes.add(damage.toString());
-            earlier = state.snapshotBefore(number).encode();
+            try {
+                earlier = aborts.snapshotBefore(state, number);
+            } catch (DamagedLogException e) {
+                long base = SegmentFiles.number(e.damage().file().getFileName().toString(), SegmentFiles.LOG);
+                return damagedIn(state.segments().get(state.segments().startingAt(base)), e.damage());
+            }
             state = new LogState(Snapshot.decode(earlier));
             commitMark = state.lastIndex();
             return null;
@@ -324,7 +334,7 @@ public final class Recovery {
         Segment segment = state.active();
         try (FileHandle file = files.open(SegmentFiles.log(directory, segment.baseOffset()), FileSystem.Access.WRITE)) {
             long start = segment.size();
-            TailScan scan = new TailScan(file, state, config, nowMs, commitMark, lastStop);
+            TailScan scan = new TailScan(file, state, config, nowMs, commitMark, lastStop, aborts);
             TailScan.Result result = scan.run();
             scanned += segment.size() - start;
             // What begins within this one was merged into it.
@@ -426,6 +436,7 @@ public final class Recovery {
         if (!notes.isEmpty()) {
             state.needsSnapshot();
         }
+        aborts.removeUnlisted(state, names);
         if (!isUnchangedSinceCleanStop()) {
             // What a killed process wrote may stand in the system's cache only.
             last.sync();

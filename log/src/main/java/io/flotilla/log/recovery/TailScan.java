@@ -19,6 +19,9 @@ import java.nio.ByteBuffer;
 final class TailScan {
     private static final int PIECE_BYTES = 1 << 20;
 
+    /** Ends a scan without being a problem. */
+    private static final String PAUSE = "pause";
+
     /**
      * How the scan ended.
      *
@@ -35,12 +38,21 @@ final class TailScan {
     private final LastStop lastStop;
     private final long size;
     private final long start;
+    private final AbortRecovery aborts;
     private long lastBatch;
 
-    TailScan(FileHandle file, LogState state, LogConfig config, long nowMs, long commitMark, LastStop lastStop)
+    TailScan(
+            FileHandle file,
+            LogState state,
+            LogConfig config,
+            long nowMs,
+            long commitMark,
+            LastStop lastStop,
+            AbortRecovery aborts)
             throws IOException {
         this.file = file;
         this.state = state;
+        this.aborts = aborts;
         this.config = config;
         this.nowMs = nowMs;
         this.commitMark = commitMark;
@@ -52,11 +64,19 @@ final class TailScan {
 
     /** Reads from the end of what the state knows of the active segment. */
     Result run() throws IOException {
-        String reason = new BatchFileScan(file, start, size).run(this::take);
+        BatchFileScan scan = new BatchFileScan(file, start, size);
+        String reason = scan.run(this::take);
+        while (PAUSE.equals(reason)) {
+            aborts.write(state);
+            reason = scan.run(this::take);
+        }
         return reason == null ? new Result(null, false) : judge(reason);
     }
 
     private String take(RecordBatch batch) {
+        if (aborts.isDue(state)) {
+            return PAUSE;
+        }
         String objection = state.objection(batch);
         if (objection == null) {
             lastBatch = state.active().size();

@@ -1,5 +1,7 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.log.index.AbortIndex;
+import io.flotilla.log.index.AbortedTransactions;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
 import io.flotilla.log.model.Configuration;
@@ -174,6 +176,26 @@ public final class LogState {
 
     public Transactions transactions() {
         return producers.transactions();
+    }
+
+    /** The offset after the last committed record. */
+    public long highWatermark() {
+        return raftEntries.offsetAfter(committedIndex);
+    }
+
+    /**
+     * The next aborted transactions to move from the heap to a file, or null. A closed segment gives up all of its own, and the active
+     * one at least {@code minEntries}.
+     */
+    public AbortIndex.Append nextAbortAppend(int minEntries) {
+        AbortedTransactions recent = transactions().aborted().recent();
+        if (recent.isEmpty()) {
+            return null;
+        }
+        int number = segments.holding(raftEntries.indexOf(recent.get(0).markerOffset()));
+        long end = Math.min(endOffsetOf(number), highWatermark());
+        boolean complete = number + 1 < segments.size() && end == endOffsetOf(number);
+        return transactions().aborted().nextAppend(segments.get(number).baseOffset(), end, complete ? 1 : minEntries);
     }
 
     public List<Configuration> configurations() {
@@ -402,7 +424,7 @@ public final class LogState {
             committedIndex = uncommitted.committed(Math.min(index, lastIndex), lastIndex);
             manifest.commit(committedIndex);
             if (transactions().hasEnded()) {
-                transactions().committed(raftEntries.offsetAfter(committedIndex));
+                transactions().committed(highWatermark());
             }
         }
     }

@@ -1,5 +1,8 @@
 package io.flotilla.log.snapshot;
 
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.index.AbortIndex;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
 import io.flotilla.log.model.Configuration;
@@ -8,6 +11,8 @@ import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -21,6 +26,7 @@ import java.util.zip.CRC32C;
  * {@link TermStarts}, configurations (count int32; each index int64, length int32, bytes), {@link ProducerState}, and since version
  * 2 {@link CompactionMarks} (cleaned to, altered to, int64 each). Version 4 adds transactions to the producers. Only a log that has some writes it, so
  * a broker of format version 1 can read all others. Version 5 adds the manifest ({@link ManifestCodec}), and only a tiered log writes it.
+ * Version 6 adds the files of the {@link AbortIndex}, and only a log that has some writes it.
  *
  * @param index last index it stands for
  * @param term term of the entry at that index
@@ -42,7 +48,8 @@ public record Snapshot(
         Manifest manifest) {
 
     private static final int MAGIC = 0x464C534E;
-    private static final short VERSION = 5;
+    private static final short VERSION = 6;
+    private static final short SINCE_ABORT_FILES = 6;
     private static final short SINCE_MANIFEST = 5;
     private static final short SINCE_TRANSACTIONS = 4;
     private static final short SINCE_RECORDS_BEFORE = 3;
@@ -57,9 +64,8 @@ public record Snapshot(
     /** The bytes to store or send. Copies everything, so the parts may change afterwards. */
     public byte[] encode() {
         ByteBuf out = Unpooled.buffer(256);
-        boolean withTransactions = producers.hasTransactions() || manifest.isUsed();
-        short withoutManifest = withTransactions ? SINCE_TRANSACTIONS : SINCE_RECORDS_BEFORE;
-        out.writeInt(MAGIC).writeInt(0).writeShort(manifest.isUsed() ? SINCE_MANIFEST : withoutManifest);
+        short version = lowestVersion();
+        out.writeInt(MAGIC).writeInt(0).writeShort(version);
         out.writeLong(index).writeInt(term).writeLong(logStartOffset);
         out.writeInt(segments.size());
         for (SegmentState segment : segments) {
@@ -73,19 +79,45 @@ public record Snapshot(
             out.writeLong(configuration.index()).writeInt(configuration.bytes().length);
             out.writeBytes(configuration.bytes());
         }
-        if (withTransactions) {
+        if (version >= SINCE_TRANSACTIONS) {
             producers.writeWithTransactions(out, index, endOffset());
         } else {
             producers.writeTo(out, index);
         }
         out.writeLong(compaction.cleanedTo()).writeLong(compaction.alteredTo());
-        if (manifest.isUsed()) {
+        if (version >= SINCE_MANIFEST) {
             ManifestCodec.write(out, manifest);
+        }
+        if (version >= SINCE_ABORT_FILES) {
+            aborted().writeFilesTo(out, endOffset());
         }
         byte[] bytes = new byte[out.readableBytes()];
         out.readBytes(bytes);
         Unpooled.wrappedBuffer(bytes).setInt(Integer.BYTES, crc(bytes));
         return bytes;
+    }
+
+    /** The oldest version that holds this state, so that older releases can read all that they know. */
+    private short lowestVersion() {
+        if (!aborted().filesBelow(endOffset()).isEmpty()) {
+            return SINCE_ABORT_FILES;
+        } else if (manifest.isUsed()) {
+            return SINCE_MANIFEST;
+        }
+        return producers.hasTransactions() ? SINCE_TRANSACTIONS : SINCE_RECORDS_BEFORE;
+    }
+
+    public AbortIndex aborted() {
+        return producers.transactions().aborted();
+    }
+
+    /**
+     * Reads a snapshot file of any size that {@link #encode} can have made. Blocks.
+     *
+     * @throws InvalidSnapshotException as {@link #decode} does
+     */
+    public static Snapshot read(FileSystem files, Path file) throws IOException {
+        return decode(SmallFiles.read(files, file, Integer.MAX_VALUE));
     }
 
     /**
@@ -106,7 +138,7 @@ public record Snapshot(
             throw new InvalidSnapshotException("unknown version " + version);
         }
         try {
-            return new Snapshot(
+            Snapshot snapshot = new Snapshot(
                     in.readLong(),
                     in.readInt(),
                     in.readLong(),
@@ -121,6 +153,10 @@ public record Snapshot(
                             ? new CompactionMarks(in.readLong(), in.readLong())
                             : CompactionMarks.NONE,
                     version >= SINCE_MANIFEST ? ManifestCodec.read(in) : Manifest.EMPTY);
+            if (version >= SINCE_ABORT_FILES) {
+                snapshot.aborted().readFilesFrom(in);
+            }
+            return snapshot;
         } catch (IndexOutOfBoundsException
                 | IllegalStateException
                 | IllegalArgumentException

@@ -130,6 +130,11 @@ public final class LogSteps {
         });
     }
 
+    /** Runs a step that changes no segment. */
+    public void run(Step step) {
+        writer.then(step);
+    }
+
     /** Unsets a flag, and calls back on the loop. */
     public void unset(LogFlag flag, Runnable done) {
         writer.then(() -> {

@@ -54,7 +54,7 @@ public final class LogWriter extends RedoTarget {
 
     /** A change to the log's files. */
     @FunctionalInterface
-    interface Step {
+    public interface Step {
         void run() throws IOException;
     }
 

@@ -5,7 +5,6 @@ import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.request.Steps;
-import io.flotilla.log.PartitionLog;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.model.ReadResult;
@@ -230,15 +229,13 @@ final class FetchPart {
             return nothing();
         }
         return readCommitted
-                ? replica.readStable(offset(), limit, atLeastOne).thenApply(result -> findAborted(replica, result))
+                ? replica.readStable(offset(), limit, atLeastOne).thenApply(this::noteAborted)
                 : replica.read(offset(), limit, atLeastOne);
     }
 
-    /** Runs in the turn of the replica's loop that completes the read, so no compaction comes between the records and their ranges. */
-    private ReadResult findAborted(Replica replica, ReadResult result) {
-        if (result instanceof ReadResult.Batches batches && batches.bytes().isReadable()) {
-            PartitionLog log = replica.log();
-            aborted = toWire(log.abortedTransactions(offset(), log.offsetAfter(batches.lastIndex())));
+    private ReadResult noteAborted(ReadResult result) {
+        if (result instanceof ReadResult.Batches batches) {
+            aborted = toWire(batches.aborted());
         } else if (result instanceof ReadResult.Tiered tiered) {
             aborted = toWire(tiered.aborted());
         }

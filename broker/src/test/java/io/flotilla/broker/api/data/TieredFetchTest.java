@@ -88,7 +88,8 @@ class TieredFetchTest extends FetchFixture {
         transactions.write(7, 0, 8, "committed");
         transactions.end(new TransactionMarker(7, (short) 0, true, 3), 1);
         tiering.tier();
-        assertThat(cluster.replica(leader).log().abortedTransactions(0, 11)).isEmpty();
+        assertThat(cluster.replica(leader).log().abortedTransactions(0, 11).between(0, 11))
+                .isEmpty();
 
         for (int offset = 0; offset <= 8; offset++) {
             assertThat(abortedAt(from(offset).partitionMaxBytes(1))).containsExactly(new AbortedTransaction(7, 0));

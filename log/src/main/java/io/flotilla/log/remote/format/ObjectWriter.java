@@ -2,6 +2,7 @@ package io.flotilla.log.remote.format;
 
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedLogException;
@@ -13,6 +14,7 @@ import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -33,6 +35,9 @@ public final class ObjectWriter {
     /** Small objects get small blocks. */
     private static final int MIN_BLOCKS = 8;
 
+    /** An object ends with this many abort markers, because readers hold its whole index in memory. */
+    static final int MAX_ABORTS = 50_000;
+
     /** Ends a scan without being a problem. */
     private static final String COMPLETE = "complete";
 
@@ -44,7 +49,7 @@ public final class ObjectWriter {
      * @param limitOffset it holds no offset from here on; at most the last stable offset
      * @param maxBytes it ends with the batch that reaches this size
      * @param epochs the log's leader epochs from {@code fromOffset} on, oldest first, to check the batches against
-     * @param aborted at least the aborted transactions that overlap the offsets, by first offset
+     * @param aborted knows the aborted transactions that overlap the offsets
      */
     public record Plan(
             Origin origin,
@@ -55,7 +60,7 @@ public final class ObjectWriter {
             long limitOffset,
             long maxBytes,
             List<EpochStart> epochs,
-            List<AbortedTransaction> aborted) {}
+            AbortedSource aborted) {}
 
     private final Plan plan;
     private final long blockBytes;
@@ -75,6 +80,7 @@ public final class ObjectWriter {
     private long blockPosition;
     private long blockMaxTimestamp = RecordBatch.NO_TIMESTAMP;
     private int plannedEpoch;
+    private int aborts;
 
     private ObjectWriter(Plan plan) {
         this.plan = plan;
@@ -159,7 +165,10 @@ public final class ObjectWriter {
             addRun(file, position, batch.sizeInBytes());
             addToBlock(batch);
         }
-        return bytes >= plan.maxBytes() || nextOffset == plan.limitOffset() ? COMPLETE : null;
+        if (TransactionMarker.is(batch) && !TransactionMarker.parse(batch).commit()) {
+            aborts++;
+        }
+        return bytes >= plan.maxBytes() || aborts >= MAX_ABORTS || nextOffset == plan.limitOffset() ? COMPLETE : null;
     }
 
     private int plannedEpochAt(long offset) {
@@ -210,7 +219,7 @@ public final class ObjectWriter {
         blockCrc.reset();
     }
 
-    private Optional<PreparedObject> finish(FileSystem files) {
+    private Optional<PreparedObject> finish(FileSystem files) throws IOException {
         if (bytes == 0) {
             return Optional.empty();
         } else if (bytes > blockPosition) {
@@ -218,7 +227,7 @@ public final class ObjectWriter {
         }
         Origin origin = plan.origin();
         long baseOffset = blocks.get(0).baseOffset();
-        List<AbortedTransaction> aborted = ObjectIndex.overlapping(plan.aborted(), baseOffset, nextOffset);
+        List<AbortedTransaction> aborted = plan.aborted().between(baseOffset, nextOffset);
         ObjectIndex index = new ObjectIndex(origin.topicId(), origin.partition(), blocks, epochs, aborted);
         byte[] encoded = index.encode();
         RemoteObject object = new RemoteObject(

@@ -73,8 +73,16 @@ class ObjectFormatTest {
     }
 
     private PreparedObject prepare(long from, long limit, int maxBatches) throws IOException {
-        ObjectWriter.Plan plan =
-                new ObjectWriter.Plan(ORIGIN, 2, 0, 0, from, limit, (long) maxBatches * batchBytes, EPOCHS, ABORTED);
+        ObjectWriter.Plan plan = new ObjectWriter.Plan(
+                ORIGIN,
+                2,
+                0,
+                0,
+                from,
+                limit,
+                (long) maxBatches * batchBytes,
+                EPOCHS,
+                (base, end) -> ObjectIndex.overlapping(ABORTED, base, end));
         return ObjectWriter.prepare(files, ranges, plan).orElseThrow();
     }
 
