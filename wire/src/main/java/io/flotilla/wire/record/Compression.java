@@ -40,12 +40,12 @@ public enum Compression {
     GZIP {
         @Override
         InputStream reader(ByteBuf compressed, int maxBytes) throws IOException {
-            return new GZIPInputStream(new ByteBufInputStream(compressed), CHUNK_BYTES);
+            return new GZIPInputStream(new ByteBufInputStream(compressed), chunkBytes(compressed));
         }
 
         @Override
         void write(ByteBuf source, ByteBuf target, int level) throws IOException {
-            Compression.copy(source, new GZIPOutputStream(new ByteBufOutputStream(target), CHUNK_BYTES) {
+            Compression.copy(source, new GZIPOutputStream(new ByteBufOutputStream(target), chunkBytes(source)) {
                 {
                     def.setLevel(level);
                 }
@@ -105,6 +105,7 @@ public enum Compression {
 
     private static final long UNKNOWN_SIZE = -1;
     private static final int CHUNK_BYTES = 8 * 1024;
+    private static final int MIN_CHUNK_BYTES = 512;
     private static final int MIN_BUFFER_BYTES = 2 * 1024;
     private static final Compression[] BY_ID = values();
 
@@ -205,6 +206,11 @@ public enum Compression {
         } catch (IOException e) {
             throw new IllegalStateException(this + " failed to compress into memory", e);
         }
+    }
+
+    /** A small batch needs no whole chunk. */
+    private static int chunkBytes(ByteBuf input) {
+        return Math.min(CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, input.readableBytes()));
     }
 
     private static void copy(ByteBuf source, OutputStream writer) throws IOException {

@@ -44,7 +44,9 @@ public final class RecordCursor {
     /** Replaces the body while compressed records are walked; else null. */
     private RecordStream stream;
 
-    private final byte[] ahead = new byte[MOST_AHEAD];
+    /** Grows on demand, because many cursors read only one small batch. */
+    private byte[] ahead = new byte[FEW_AHEAD];
+
     /** Index in the body of the first byte that was taken ahead. */
     private int aheadFrom;
 
@@ -301,9 +303,17 @@ public final class RecordCursor {
         moveTo(at());
         if (stream == null) {
             aheadSize = Math.min(aheadLimit, end - aheadFrom);
+            makeRoom(aheadSize);
             body.getBytes(aheadFrom, ahead, 0, aheadSize);
         } else {
+            makeRoom(aheadLimit);
             aheadSize = stream.read(aheadFrom, ahead, aheadLimit);
+        }
+    }
+
+    private void makeRoom(int bytes) {
+        if (ahead.length < bytes) {
+            ahead = new byte[ahead.length == FEW_AHEAD ? bytes : MOST_AHEAD];
         }
     }
 
