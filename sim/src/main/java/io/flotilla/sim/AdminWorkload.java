@@ -77,11 +77,15 @@ final class AdminWorkload {
 
     /** @param configs the topic's own configuration */
     void createTopic(String name, List<CreateTopicsRequest.Config> configs, Runnable done) {
+        createTopic(name, 3, configs, done);
+    }
+
+    void createTopic(String name, int replicas, List<CreateTopicsRequest.Config> configs, Runnable done) {
         CreateTopicsRequest request = CreateTopicsRequest.builder()
                 .topics(List.of(CreateTopicsRequest.Topic.builder()
                         .name(name)
                         .numPartitions(partitions)
-                        .replicationFactor((short) 3)
+                        .replicationFactor((short) replicas)
                         .configs(configs)
                         .build()))
                 .timeoutMs(TIMEOUT_MS / 2)
@@ -93,7 +97,7 @@ final class AdminWorkload {
             if (error == ErrorCode.NONE || error == ErrorCode.TOPIC_ALREADY_EXISTS) {
                 done.run();
             } else {
-                client.after(PAUSE_MS, () -> createTopic(name, configs, done));
+                client.after(PAUSE_MS, () -> createTopic(name, replicas, configs, done));
             }
         });
     }

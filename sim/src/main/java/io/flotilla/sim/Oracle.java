@@ -59,6 +59,7 @@ final class Oracle {
 
         long highWatermark;
         long logStart;
+        long lastElection;
 
         /** A replica knows an index to be committed; those before it are, too. */
         void append(long index, int term, int inTerm) {
@@ -305,6 +306,7 @@ final class Oracle {
         int term = replica.group().core().term();
         world.note(where(machine, replica) + " leads in term " + term);
         truth.leaderIds.put(term, machine.id());
+        truth.lastElection = world.now();
         SimProcess other = truth.leaders.putIfAbsent(term, machine.process());
         if (other != null && other != machine.process()) {
             world.fail(
@@ -364,6 +366,12 @@ final class Oracle {
     long logStart(Partition partition) {
         Truth truth = newest.get(partition.toString());
         return truth == null ? 0 : truth.logStart;
+    }
+
+    /** When a replica last began to lead, in virtual nanoseconds. */
+    long lastElection(Partition partition) {
+        Truth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.lastElection;
     }
 
     /** The last index that any replica knows to be committed. */

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,10 +29,14 @@ final class ShareLedger {
     private final SimWorld world;
     private final Oracle oracle;
     private final int deliveryLimit;
+    private final LongConsumer onDiscarded;
+    private final RenewalCheck renewals;
 
     private final Map<Long, Integer> deliveries = new HashMap<>();
-    /** Offsets for which a member sent an acceptance or rejection, confirmed or not. */
-    private final Set<Long> decided = new HashSet<>();
+    /** Offsets for which a member sent an acceptance, confirmed or not. */
+    private final Set<Long> accepted = new HashSet<>();
+    /** The same for rejections. */
+    private final Set<Long> rejected = new HashSet<>();
     /** By offset, in virtual nanoseconds. */
     private final Map<Long, Long> confirmedAt = new HashMap<>();
     /** For each lost fetch, the high watermark when it ended. It may have acquired any record below. */
@@ -40,11 +45,18 @@ final class ShareLedger {
     private int fetchesInFlight;
     private long startOffset = -1;
 
-    ShareLedger(Partition partition, SimWorld world, Oracle oracle, int deliveryLimit) {
+    /** {@code onDiscarded} gets each offset that the start offset passes although no member accepted it and the log has it. */
+    ShareLedger(Partition partition, SimWorld world, Oracle oracle, int deliveryLimit, LongConsumer onDiscarded) {
         this.partition = partition;
         this.world = world;
         this.oracle = oracle;
         this.deliveryLimit = deliveryLimit;
+        this.onDiscarded = onDiscarded;
+        this.renewals = new RenewalCheck(partition, world, oracle);
+    }
+
+    RenewalCheck renewals() {
+        return renewals;
     }
 
     void fetchSent() {
@@ -61,6 +73,7 @@ final class ShareLedger {
     /** Notes a fetch that got no response, or an error: a leader that cannot confirm its term keeps back what it has acquired. */
     void fetchLost() {
         lostFetches.add(oracle.highWatermark(partition));
+        renewals.fetchLost();
     }
 
     /** Checks the batches and acquired offsets in the response to a fetch that was sent at the given virtual time. */
@@ -75,6 +88,7 @@ final class ShareLedger {
         for (ShareFetchResponse.AcquiredRecords range : answer.acquiredRecords()) {
             for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
                 deliveries.merge(offset, 1, Integer::sum);
+                renewals.delivered(offset, range.deliveryCount());
                 if (!sent.remove(offset)) {
                     fail("offset " + offset + " was acquired twice, or without its record");
                 } else if (confirmedAt.getOrDefault(offset, Long.MAX_VALUE) < sentAt) {
@@ -86,8 +100,8 @@ final class ShareLedger {
         }
     }
 
-    void decided(long offset) {
-        decided.add(offset);
+    void decided(long offset, boolean accepts) {
+        (accepts ? accepted : rejected).add(offset);
     }
 
     void confirmed(long offset) {
@@ -102,12 +116,23 @@ final class ShareLedger {
             fail("the start offset " + reported + " is beyond the high watermark");
         } else if (startOffset >= 0) {
             LongStream.range(Math.max(startOffset, oracle.logStart(partition)), reported)
-                    .filter(offset -> !decided.contains(offset) && possibleDeliveries(offset) < deliveryLimit)
-                    .findFirst()
-                    .ifPresent(offset -> fail("the start offset passed offset " + offset + " after "
-                            + deliveries.getOrDefault(offset, 0) + " deliveries and no acknowledgement"));
+                    .filter(offset -> !accepted.contains(offset))
+                    .forEach(this::discarded);
         }
         startOffset = reported;
+    }
+
+    private void discarded(long offset) {
+        if (!mayBeDead(offset)) {
+            fail("the start offset passed offset " + offset + " after " + deliveries.getOrDefault(offset, 0)
+                    + " deliveries and no acknowledgement");
+        }
+        onDiscarded.accept(offset);
+    }
+
+    /** Whether a member rejected a record, or it may have run out of deliveries. */
+    boolean mayBeDead(long offset) {
+        return rejected.contains(offset) || possibleDeliveries(offset) >= deliveryLimit;
     }
 
     /** Returns the last reported start offset, or -1. */

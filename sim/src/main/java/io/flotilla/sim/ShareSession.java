@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,18 +25,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member's share session with one broker, one request at a time. It accepts most records, and releases, rejects or sits on the others.
- * Acknowledgements ride on the next fetch or get a request of their own.
+ * It keeps the records of some fetches beyond their first lock, and only renews meanwhile. Acknowledgements ride on the next fetch or get a request of their own.
  */
 @NullMarked
 final class ShareSession {
-    private static final long TIMEOUT_MS = 2_500;
+    static final long TIMEOUT_MS = 2_500;
+
     private static final int PAUSE_MS = 80;
     /** A record at a multiple of this offset is always released, until it runs out of deliveries. */
     private static final int POISON_EVERY = 97;
 
+    private static final int HOLDS_ONE_IN = 25;
+    /** The second step after an acquisition comes when its first lock has expired. */
+    private static final int RENEW_MS = ShareWorkload.LOCK_MS * 6 / 10;
+
     private static final byte ACCEPT = 1;
     private static final byte RELEASE = 2;
     private static final byte REJECT = 3;
+    private static final byte RENEW = 4;
 
     private final ShareMember member;
     private final SimClient client;
@@ -48,6 +55,10 @@ final class ShareSession {
     private List<Partition> partitions = List.of();
     /** The acknowledgement types that the next request carries, by partition and offset. */
     private SortedMap<Partition, SortedMap<Long, Byte>> unsent = new TreeMap<>();
+    /** The records whose locks it renews, until the response to their acknowledgement. */
+    private RenewalCheck.@Nullable Hold hold;
+
+    private int renewalsLeft;
 
     ShareSession(
             ShareMember member,
@@ -64,19 +75,37 @@ final class ShareSession {
     }
 
     void poll() {
+        if (hold != null && renewalsLeft-- > 0) {
+            renew(hold);
+            return;
+        }
+        if (hold != null) {
+            hold.end();
+            Partition held = hold.partition();
+            hold.offsets().forEach(offset -> decide(held, offset));
+        }
         List<Partition> wanted = member.assigned().stream()
                 .filter(partition -> directory.knows(partition) && directory.leader(partition) == broker)
                 .toList();
         if (epoch > 0 && (wanted.isEmpty() || (!unsent.isEmpty() && random.nextBoolean()))) {
-            acknowledge(wanted.isEmpty());
+            acknowledge(wanted.isEmpty(), false);
         } else if (wanted.isEmpty()) {
             client.after(2 * PAUSE_MS, this::poll);
         } else {
-            fetch(wanted);
+            fetch(wanted, false);
         }
     }
 
-    private void fetch(List<Partition> wanted) {
+    private void renew(RenewalCheck.Hold held) {
+        held.offsets().forEach(offset -> plan(held.partition(), offset, RENEW));
+        if (random.nextBoolean()) {
+            fetch(partitions, true);
+        } else {
+            acknowledge(false, true);
+        }
+    }
+
+    private void fetch(List<Partition> wanted, boolean renewing) {
         SortedMap<Partition, SortedMap<Long, Byte>> sent = takeUnsent();
         // A partition that leaves the session may still be named for its acknowledgements.
         SortedSet<Partition> named = new TreeSet<>(wanted);
@@ -89,9 +118,11 @@ final class ShareSession {
                 .groupId(ShareWorkload.GROUP)
                 .memberId(member.id())
                 .shareSessionEpoch(epoch)
-                .maxWaitMs(200)
-                .minBytes(1)
-                .maxRecords(1 + random.nextInt(100))
+                .isRenewAck(renewing)
+                .maxWaitMs(renewing ? 0 : 200)
+                .minBytes(renewing ? 0 : 1)
+                .maxBytes(renewing ? 0 : Integer.MAX_VALUE)
+                .maxRecords(renewing ? 0 : 1 + random.nextInt(100))
                 .batchSize(1 + random.nextInt(100))
                 .shareAcquireMode((byte) random.nextInt(2))
                 .topics(byTopic(
@@ -111,11 +142,11 @@ final class ShareSession {
             } else if (response != null) {
                 response.responses().forEach(topic -> topic.partitions().forEach(answer -> {
                     Partition partition = member.partition(topic.topicId(), answer.partitionIndex());
-                    acknowledged(partition, sent.get(partition), answer.acknowledgeErrorCode());
+                    acknowledged(partition, sent.get(partition), answer.acknowledgeErrorCode(), sentAt);
                     fetched(partition, answer, sentAt);
                 }));
             }
-            next(response != null && response.errorCode() == ErrorCode.NONE.code());
+            next(response != null && response.errorCode() == ErrorCode.NONE.code(), false, sentAt);
         });
     }
 
@@ -129,21 +160,36 @@ final class ShareSession {
         if (!member.isCalm() && random.nextInt(50) == 0) {
             return; // The locks expire.
         }
+        Map<Long, Integer> deliveryCounts = new TreeMap<>();
         for (ShareFetchResponse.AcquiredRecords range : answer.acquiredRecords()) {
             for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
-                int dice = random.nextInt(30);
-                byte type = offset % POISON_EVERY == 0 || dice == 0 ? RELEASE : dice == 1 ? REJECT : ACCEPT;
-                unsent.computeIfAbsent(partition, key -> new TreeMap<>()).put(offset, type);
+                deliveryCounts.put(offset, (int) range.deliveryCount());
             }
+        }
+        if (hold == null && !deliveryCounts.isEmpty() && !member.isCalm() && random.nextInt(HOLDS_ONE_IN) == 0) {
+            hold = ledgers.apply(partition).renewals().hold(member.id(), deliveryCounts, sentAt);
+            renewalsLeft = 1 + random.nextInt(2);
+        } else {
+            deliveryCounts.keySet().forEach(offset -> decide(partition, offset));
         }
     }
 
-    private void acknowledge(boolean closing) {
+    private void decide(Partition partition, long offset) {
+        int dice = random.nextInt(30);
+        plan(partition, offset, offset % POISON_EVERY == 0 || dice == 0 ? RELEASE : dice == 1 ? REJECT : ACCEPT);
+    }
+
+    private void plan(Partition partition, long offset, byte type) {
+        unsent.computeIfAbsent(partition, key -> new TreeMap<>()).put(offset, type);
+    }
+
+    private void acknowledge(boolean closing, boolean renewing) {
         SortedMap<Partition, SortedMap<Long, Byte>> sent = takeUnsent();
         ShareAcknowledgeRequest request = ShareAcknowledgeRequest.builder()
                 .groupId(ShareWorkload.GROUP)
                 .memberId(member.id())
                 .shareSessionEpoch(closing ? -1 : epoch)
+                .isRenewAck(renewing)
                 .topics(byTopic(
                         sent.keySet(),
                         ShareAcknowledgeRequest.Topic::new,
@@ -151,37 +197,51 @@ final class ShareSession {
                                 partition.number(),
                                 batches(sent.get(partition), ShareAcknowledgeRequest.AcknowledgementBatch::new))))
                 .build();
+        long sentAt = client.world().now();
         client.call(broker, request, ShareAcknowledgeResponse.class, TIMEOUT_MS, response -> {
             if (response != null) {
                 response.responses().forEach(topic -> topic.partitions().forEach(answer -> {
                     Partition partition = member.partition(topic.topicId(), answer.partitionIndex());
-                    acknowledged(partition, sent.get(partition), answer.errorCode());
+                    acknowledged(partition, sent.get(partition), answer.errorCode(), sentAt);
                 }));
             }
-            next(!closing && response != null && response.errorCode() == ErrorCode.NONE.code());
+            next(response != null && response.errorCode() == ErrorCode.NONE.code(), closing, sentAt);
         });
     }
 
     private SortedMap<Partition, SortedMap<Long, Byte>> takeUnsent() {
         SortedMap<Partition, SortedMap<Long, Byte>> taken = unsent;
         unsent = new TreeMap<>();
-        taken.forEach((partition, types) -> finalOffsets(types).forEach(ledgers.apply(partition)::decided));
+        taken.forEach((partition, types) -> finalOffsets(types).forEach(offset -> ledgers.apply(partition)
+                .decided(offset, Objects.equals(types.get(offset), ACCEPT))));
         return taken;
     }
 
-    private void acknowledged(Partition partition, @Nullable SortedMap<Long, Byte> types, short errorCode) {
+    private void acknowledged(
+            Partition partition, @Nullable SortedMap<Long, Byte> types, short errorCode, long sentAt) {
         if (types != null && errorCode == ErrorCode.NONE.code()) {
             finalOffsets(types).forEach(ledgers.apply(partition)::confirmed);
+            if (hold != null && types.containsValue(RENEW)) {
+                hold.renewed(sentAt);
+            }
         }
     }
 
     private static Stream<Long> finalOffsets(SortedMap<Long, Byte> types) {
         return types.entrySet().stream()
-                .filter(entry -> entry.getValue() != RELEASE)
+                .filter(entry -> entry.getValue() == ACCEPT || entry.getValue() == REJECT)
                 .map(Map.Entry::getKey);
     }
 
-    private void next(boolean sessionLives) {
+    private void next(boolean succeeded, boolean closing, long sentAt) {
+        boolean sessionLives = succeeded && !closing;
+        if (hold != null && succeeded) {
+            hold.sessionLived(sentAt);
+        }
+        if (hold != null && (!sessionLives || renewalsLeft < 0)) {
+            hold.end();
+            hold = null;
+        }
         if (sessionLives) {
             epoch++;
         } else {
@@ -190,7 +250,8 @@ final class ShareSession {
             partitions = List.of();
             unsent.clear();
         }
-        client.after(random.nextInt(member.isCalm() && sessionLives ? 5 : PAUSE_MS), this::poll);
+        int pauseMs = random.nextInt(member.isCalm() && sessionLives ? 5 : PAUSE_MS);
+        client.after(hold == null ? pauseMs : RENEW_MS, this::poll);
     }
 
     private interface BatchFactory<B> {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ShareWorkload implements Workload {
     static final String GROUP = "queue";
     static final int DELIVERY_LIMIT = 8;
+    static final int LOCK_MS = 1_000;
 
     private static final int MEMBERS = 3;
     private static final int DESCRIBE_MS = 300;
@@ -28,6 +30,7 @@ final class ShareWorkload implements Workload {
     private final CoordinatorCalls coordinator;
     private final List<ShareMember> members = new ArrayList<>();
     private final Map<Partition, ShareLedger> ledgers = new TreeMap<>();
+    private ObjLongConsumer<Partition> onDiscarded = (partition, offset) -> {};
 
     /** Creates the group on a topic without compaction and transactions; {@code clients} makes the client with a name. */
     ShareWorkload(Function<String, SimClient> clients, int brokers, String topic, Oracle oracle) {
@@ -51,14 +54,21 @@ final class ShareWorkload implements Workload {
                 "group.share.session.timeout.ms", "3000",
                 "group.share.min.heartbeat.interval.ms", "400",
                 "group.share.heartbeat.interval.ms", "400",
-                "group.share.min.record.lock.duration.ms", "1000",
-                "group.share.record.lock.duration.ms", "1000",
+                "group.share.min.record.lock.duration.ms", String.valueOf(LOCK_MS),
+                "group.share.record.lock.duration.ms", String.valueOf(LOCK_MS),
                 "group.share.delivery.count.limit", String.valueOf(DELIVERY_LIMIT)));
     }
 
-    private ShareLedger ledger(Partition partition) {
+    /** Sets who hears of each record that a start offset passes although no member accepted it. */
+    void onDiscarded(ObjLongConsumer<Partition> listener) {
+        onDiscarded = listener;
+    }
+
+    ShareLedger ledger(Partition partition) {
         return ledgers.computeIfAbsent(
-                partition, key -> new ShareLedger(key, observer.world(), oracle, DELIVERY_LIMIT));
+                partition,
+                key -> new ShareLedger(
+                        key, observer.world(), oracle, DELIVERY_LIMIT, offset -> onDiscarded.accept(key, offset)));
     }
 
     @Override

@@ -47,6 +47,10 @@ final class SimClient {
         return name;
     }
 
+    String host() {
+        return host;
+    }
+
     SimProcess process() {
         return process;
     }

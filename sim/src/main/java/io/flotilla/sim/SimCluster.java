@@ -42,6 +42,19 @@ final class SimCluster {
 
     SimCluster(
             int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant, boolean tiered) {
+        this(size, loops, world, network, oracle, variant, tiered, Map.of());
+    }
+
+    /** Gives all brokers the properties in {@code overrides}. */
+    SimCluster(
+            int size,
+            int loops,
+            SimWorld world,
+            SimNetwork network,
+            Oracle oracle,
+            Variant variant,
+            boolean tiered,
+            Map<String, String> overrides) {
         objectStore = tiered ? new SimObjectStore(world) : null;
         tiers = tiered ? new TierOracle(world, objectStore) : null;
         RandomGenerator random = world.newRandom();
@@ -57,14 +70,9 @@ final class SimCluster {
         // Some of the clusters that write snapshots. No wrong variant concerns ACLs.
         hasAcls = variant.equals(Variant.RIGHT) && (snapshotIntervalMs == 16 || snapshotIntervalMs == 256);
         for (int id = 1; id <= size; id++) {
-            SimBroker broker = new SimBroker(
-                    id,
-                    world,
-                    network,
-                    metrics,
-                    loops,
-                    properties(id, size, prompt, leaseMs, redoBytes, twoDirectories),
-                    variant);
+            Map<String, String> properties = properties(id, size, prompt, leaseMs, redoBytes, twoDirectories);
+            properties.putAll(overrides);
+            SimBroker broker = new SimBroker(id, world, network, metrics, loops, properties, variant);
             // Half of the disks are quick; the slowest of the others take some ten milliseconds for a sync.
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
             broker.setObjectStore(objectStore);

@@ -6,6 +6,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class SimNetwork {
     private final Set<String> dark = new TreeSet<>();
     /** Blocked ways, {@code from>to}. */
     private final Set<String> blocked = new TreeSet<>();
+
+    /** By way: until when an end may wait on a connection or a dial that has failed. */
+    private final Map<String, Long> disturbedUntil = new HashMap<>();
 
     private final Set<SimConnection> connections = new LinkedHashSet<>();
     private long baseDelay = USUAL_DELAY;
@@ -103,6 +107,19 @@ final class SimNetwork {
         return blocked.contains(from + ">" + to);
     }
 
+    /** Whether frames travel at the usual speed between two hosts, and both know of every connection between them that has failed. */
+    boolean isClear(String one, String other) {
+        return !isSlow() && isOpen(one, other) && isOpen(other, one);
+    }
+
+    private boolean isOpen(String from, String to) {
+        return !isBlocked(from, to) && world.now() > disturbedUntil.getOrDefault(from + ">" + to, -1L);
+    }
+
+    private void disturb(String from, String to, long nanos) {
+        disturbedUntil.merge(from + ">" + to, world.now() + nanos, Math::max);
+    }
+
     /** Breaks one connection, if there is one; both ends notice, each in its own time. */
     void breakOne() {
         List<SimConnection> open = connections.stream()
@@ -114,6 +131,7 @@ final class SimNetwork {
     }
 
     private void breakDown(SimConnection connection, String why) {
+        disturb(connection.host(), connection.other().host(), SimWorld.SECOND);
         for (SimConnection end : List.of(connection, connection.other())) {
             if (random.nextBoolean()) {
                 end.sever();
@@ -142,6 +160,7 @@ final class SimNetwork {
                 end.sever();
             }
             long notice = hasPower ? delay() : SimWorld.SECOND / 2 + random.nextLong(8 * SimWorld.SECOND);
+            disturb(host, other.host(), notice);
             whenFree(host, other.host(), notice, () -> {
                 end.sever();
                 other.sever();
@@ -195,6 +214,7 @@ final class SimNetwork {
             }
             Acceptor acceptor = acceptors.get(target + ":" + address.getPort());
             if (isBlocked(host, target) || isBlocked(target, host) || dark.contains(target)) {
+                disturb(host, target, CONNECT_TIMEOUT);
                 world.after(
                         CONNECT_TIMEOUT, () -> refuse(loop, handler, Closed.Cause.UNREACHABLE, "connection timed out"));
             } else if (acceptor == null) {

@@ -44,6 +44,8 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
     private long wallOffsetMs;
     private long usualDiskDelay = 100_000;
     private long diskDelayNanos = usualDiskDelay;
+    /** When the last task ends that a slow disk has taken. */
+    private long slowUntil;
 
     SimProcess(String name, SimWorld world, int loopCount) {
         this.name = name;
@@ -187,6 +189,11 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
         diskDelayNanos = usualDiskDelay;
     }
 
+    /** Whether the disk works at its usual speed, and no task is left from a time when it did not. */
+    boolean hasQuickDisk() {
+        return !diskHangs && diskDelayNanos == usualDiskDelay && world.now() > slowUntil;
+    }
+
     /** The disk neither fails nor answers from now on. */
     void hangDisk() {
         diskHangs = true;
@@ -202,7 +209,11 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
     public Executor blocking() {
         return task -> {
             if (alive) {
-                world.after(diskDelayNanos / 2 + random.nextLong(diskDelayNanos), () -> runBlocking(task));
+                long delay = diskDelayNanos / 2 + random.nextLong(diskDelayNanos);
+                if (diskDelayNanos != usualDiskDelay) {
+                    slowUntil = Math.max(slowUntil, world.now() + delay);
+                }
+                world.after(delay, () -> runBlocking(task));
             }
         };
     }

@@ -27,9 +27,8 @@ final class Simulation {
 
     private static final int BOOT_SECONDS = 60;
     private static final int PARTITIONS = 2;
+    private static final int REPLICAS = 3;
     private static final int CACHES_WRITES_ONE_IN = 8;
-    private static final int SHARE_GROUP_ONE_IN = 3;
-    private static final int TIERED_ONE_IN = 5;
     private static final int SMALLEST_SEGMENT = 16 << 10;
     private static final String LINEARIZABLE = "odd";
     private static final List<String> TOPICS = List.of("even", LINEARIZABLE);
@@ -54,6 +53,7 @@ final class Simulation {
     /** Records are acknowledged before they are on disk: then a majority must not lose what it has written. */
     private final boolean cachesWrites;
 
+    private final WorkloadMix mix;
     private final Trace trace;
     private final SimWorld world;
     private final SimNetwork network;
@@ -65,7 +65,9 @@ final class Simulation {
     private final DirectoryMoves moves;
     private final BalanceWorkload balance;
     private final FaultDriver faults;
+    private final Health health;
     private final List<SimClient> clients = new ArrayList<>();
+    private final List<String> missingTopics = new ArrayList<>();
 
     private Simulation(SimOptions options, Variant variant) {
         this.options = options;
@@ -77,6 +79,7 @@ final class Simulation {
         RandomGenerator random = world.newRandom();
         this.taste = world.newRandom();
         this.cachesWrites = taste.nextInt(CACHES_WRITES_ONE_IN) == 0;
+        this.mix = WorkloadMix.draw(options.seed(), cachesWrites, taste);
         this.cluster = new SimCluster(
                 options.brokers(),
                 1 + random.nextInt(2),
@@ -84,7 +87,9 @@ final class Simulation {
                 network,
                 oracle,
                 taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant,
-                options.seed() % TIERED_ONE_IN == 0);
+                mix.tiered(),
+                mix.properties());
+        this.health = new Health(cluster, network);
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
         this.balance = new BalanceWorkload(newClient("balance"), cluster);
@@ -95,6 +100,7 @@ final class Simulation {
     private List<Fault> allowedFaults() {
         return options.faults().stream()
                 .filter(fault -> !cachesWrites || fault != Fault.BLACKOUT)
+                .filter(mix::allows)
                 .toList();
     }
 
@@ -135,6 +141,8 @@ final class Simulation {
     private void play() {
         cluster.all().forEach(broker -> world.after(broker.id() * 30 * SimWorld.MILLIS, broker::start));
         createTopics();
+        addWorkloads();
+        addOptionalWorkloads();
         workloads.forEach(Workload::start);
         balance.start();
         faults.start();
@@ -187,11 +195,23 @@ final class Simulation {
     }
 
     private void createTopics() {
-        List<String> made = new ArrayList<>();
-        for (String topic : ALL_TOPICS) {
-            world.after(0, () -> admin.createTopic(topic, configs(topic), () -> made.add(topic)));
+        ALL_TOPICS.forEach(topic -> createTopic(topic, REPLICAS, configs(topic)));
+        createTopic(BystanderWorkload.TOPIC, REPLICAS, List.of());
+        if (mix.deadLetters()) {
+            createTopic(DeadLetterWorkload.TOPIC, REPLICAS, DeadLetterWorkload.configs(taste));
         }
-        runUntil(() -> made.size() == ALL_TOPICS.size(), BOOT_SECONDS, () -> "topics cannot be made");
+        if (mix.flood()) {
+            createTopic(FloodWorkload.TOPIC, FloodWorkload.REPLICAS, FloodWorkload.CONFIGS);
+        }
+        runUntil(missingTopics::isEmpty, BOOT_SECONDS, () -> "the topics " + missingTopics + " cannot be made");
+    }
+
+    private void createTopic(String topic, int replicas, List<CreateTopicsRequest.Config> configs) {
+        missingTopics.add(topic);
+        world.after(0, () -> admin.createTopic(topic, replicas, configs, () -> missingTopics.remove(topic)));
+    }
+
+    private void addWorkloads() {
         // A run spends its time mostly on plain batches or mostly on transactions.
         boolean transactional = taste.nextBoolean();
         int batchPauseMs = transactional ? 200 : 60;
@@ -226,14 +246,30 @@ final class Simulation {
         workloads.add(
                 new ConsumerWorkload(newClient("consumer"), history, options.brokers(), reads, PARTITIONS, oracle));
         workloads.add(new FeatureWorkload(newClient("features"), cluster, options.seconds()));
-        if (cluster.objectStore() != null) {
+        workloads.add(new BystanderWorkload(this::newClient, cluster, health, PARTITIONS));
+    }
+
+    private void addOptionalWorkloads() {
+        world.note(mix.toString());
+        if (mix.tiered()) {
             List<String> tiered = ALL_TOPICS.stream()
                     .filter(topic -> !KeyedRecords.isKeyed(topic))
                     .toList();
             workloads.add(new TierWorkload(newClient("tiers"), history, cluster.objectStore(), options, tiered));
         }
-        if (taste.nextInt(SHARE_GROUP_ONE_IN) == 0) {
-            workloads.add(new ShareWorkload(this::newClient, options.brokers(), TOPICS.get(0), oracle));
+        if (mix.share()) {
+            ShareWorkload group = new ShareWorkload(this::newClient, options.brokers(), TOPICS.get(0), oracle);
+            workloads.add(
+                    mix.deadLetters()
+                            ? new DeadLetterWorkload(this::newClient, cluster, group, PARTITIONS, oracle)
+                            : group);
+        }
+        if (mix.streams()) {
+            var sources = new StreamsWorkload.Sources(TOPICS.get(0), BystanderWorkload.TOPIC);
+            workloads.add(new StreamsWorkload(this::newClient, options.brokers(), sources, oracle));
+        }
+        if (mix.flood()) {
+            workloads.add(new FloodWorkload(this::newClient, health, PARTITIONS));
         }
     }
 

@@ -6,7 +6,6 @@ import io.flotilla.check.Partition;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,7 +37,6 @@ final class TierWorkload implements Workload {
     private static final int TIMEOUT_MS = 2_000;
     private static final int RETRY_MS = 200;
     private static final int MAX_PARTITIONS = 4;
-    private static final byte TOPIC = 2;
 
     private final SimClient client;
     private final History history;
@@ -62,19 +60,7 @@ final class TierWorkload implements Workload {
 
     /** The request that sets these values on a topic. */
     static IncrementalAlterConfigsRequest setting(String topic, Map<String, String> values) {
-        List<IncrementalAlterConfigsRequest.Config> configs = new ArrayList<>();
-        new TreeMap<>(values)
-                .forEach((name, value) -> configs.add(IncrementalAlterConfigsRequest.Config.builder()
-                        .name(name)
-                        .value(value)
-                        .build()));
-        return IncrementalAlterConfigsRequest.builder()
-                .resources(List.of(IncrementalAlterConfigsRequest.Resource.builder()
-                        .resourceType(TOPIC)
-                        .resourceName(topic)
-                        .configs(configs)
-                        .build()))
-                .build();
+        return ConfigRequests.topic(topic, values);
     }
 
     @Override

@@ -1,0 +1,42 @@
+package io.flotilla.sim;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Which of the optional workloads a seed runs. One seed in four runs all features at once, because bugs hide where they meet.
+ *
+ * @param flood whether brokers have a small request budget, and a {@link FloodWorkload} tries to use it up
+ */
+@NullMarked
+record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean streams, boolean flood) {
+    /** The flooded topic has two replicas, so it has no majority left if one of them loses data. */
+    private static final Set<Fault> LOSE_DATA =
+            EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.BAD_SECTOR, Fault.DISK_FAILURE);
+
+    static WorkloadMix draw(long seed, boolean cachesWrites, RandomGenerator random) {
+        boolean flood = random.nextInt(6) == 0 && !cachesWrites;
+        if (random.nextInt(4) == 0) {
+            return new WorkloadMix(true, true, true, true, flood);
+        }
+        boolean share = random.nextInt(4) == 0;
+        return new WorkloadMix(seed % 5 == 0, share, share && random.nextBoolean(), random.nextInt(4) == 0, flood);
+    }
+
+    /** Returns the broker properties that these workloads need. */
+    Map<String, String> properties() {
+        Map<String, String> properties = new TreeMap<>(StreamsWorkload.PROPERTIES);
+        if (flood) {
+            properties.putAll(FloodWorkload.PROPERTIES);
+        }
+        return properties;
+    }
+
+    boolean allows(Fault fault) {
+        return !flood || !LOSE_DATA.contains(fault);
+    }
+}
