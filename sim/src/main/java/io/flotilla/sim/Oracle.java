@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.Broker;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -127,8 +129,20 @@ final class Oracle {
                 && replica.failure().contains("the end of its last segment cannot be read");
     }
 
-    /** A broker has done something. */
+    /** Inspects all replicas of a broker. */
     void look(SimBroker machine) {
+        look(machine, replica -> true);
+    }
+
+    /** Inspects the replicas that the last event of a broker can have changed. */
+    void lookAfterEvent(SimBroker machine) {
+        EventLoop loop = machine.isRunning() ? machine.process().lastLoop() : null;
+        if (loop != null) {
+            look(machine, replica -> replica.loop() == loop);
+        }
+    }
+
+    private void look(SimBroker machine, Predicate<Replica> wanted) {
         Broker broker = machine.broker();
         if (broker != null) {
             images.check(machine.id(), broker.image());
@@ -141,7 +155,10 @@ final class Oracle {
                 } else if (last.get(position).replica != replica) {
                     last.set(position, seen(replica));
                 }
-                look(machine, replica, last.get(position++));
+                if (wanted.test(replica)) {
+                    look(machine, replica, last.get(position));
+                }
+                position++;
             }
         }
     }

@@ -77,7 +77,7 @@ final class SimCluster {
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
             broker.setObjectStore(objectStore);
             broker.observe(() -> {
-                oracle.look(broker);
+                oracle.lookAfterEvent(broker);
                 if (tiered) {
                     tiers.look(broker);
                 }

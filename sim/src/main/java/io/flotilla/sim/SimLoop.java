@@ -67,7 +67,7 @@ final class SimLoop implements EventLoop {
             process.run(ready.remove());
         }
         world.enter(null, null);
-        process.ran();
+        process.ran(this);
         wake();
     }
 }

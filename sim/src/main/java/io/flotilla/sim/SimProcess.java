@@ -34,6 +34,7 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
     private boolean diskHangs;
 
     private Runnable observer = () -> {};
+    private SimLoop lastLoop;
 
     /** How much faster than true time this machine's clock runs: 0.001 for a millisecond per second. */
     private double drift;
@@ -127,8 +128,15 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
         }
     }
 
-    void ran() {
+    /** @param loop the loop that had a turn, or null after a blocking task */
+    void ran(SimLoop loop) {
+        lastLoop = loop;
         observer.run();
+    }
+
+    /** The loop whose turn was the last event of this process, or null. Only its replicas can have changed. */
+    EventLoop lastLoop() {
+        return lastLoop;
     }
 
     // ---- time
@@ -235,7 +243,7 @@ final class SimProcess implements Scheduler, Clock, RandomSource {
         world.enter(this, null);
         run(task);
         world.enter(null, null);
-        ran();
+        ran(null);
     }
 
     // ---- chance

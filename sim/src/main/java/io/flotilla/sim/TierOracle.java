@@ -1,15 +1,19 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.Broker;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.RemoteObject;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +32,9 @@ final class TierOracle {
     /** What any replica of a partition knows to be committed. */
     private static final class Truth {
         final Map<Long, Manifest> byIndex = new HashMap<>();
+        /** Manifests are immutable, so each instance needs one comparison. */
+        final Set<Manifest> compared = Collections.newSetFromMap(new IdentityHashMap<>());
+
         Manifest newest = Manifest.EMPTY;
         long logStart;
         boolean topicDeleted;
@@ -46,11 +53,12 @@ final class TierOracle {
     /** A broker has done something. */
     void look(SimBroker machine) {
         Broker broker = machine.broker();
-        if (broker == null) {
+        EventLoop loop = broker == null ? null : machine.process().lastLoop();
+        if (broker == null || loop == null) {
             return;
         }
         for (Replica replica : broker.replicas().all()) {
-            if (replica.isTiered()) {
+            if (replica.isTiered() && loop.equals(replica.loop())) {
                 look(machine, replica, truths.computeIfAbsent(replica.id(), id -> new Truth()));
             }
         }
@@ -68,7 +76,7 @@ final class TierOracle {
             problem = "has dropped the records below " + log.localStartOffset()
                     + ", but uploads are committed only up to " + manifest.endOffset();
         }
-        Manifest known = truth.byIndex.put(manifest.index(), manifest);
+        Manifest known = truth.compared.add(manifest) ? truth.byIndex.put(manifest.index(), manifest) : null;
         if (known != null && !known.equals(manifest)) {
             problem = "has " + manifest + ", but another replica had " + known;
         } else if (manifest.index() > truth.newest.index()) {
