@@ -122,7 +122,9 @@ public final class RangeChecksums {
     }
 
     private void finish() {
-        done.complete(answer.lastIndex(next - 1)
+        // Compaction may have swapped a segment since the first read.
+        done.complete(answer.alteredIndex(log.alteredIndex())
+                .lastIndex(next - 1)
                 .endOffset(log.offsetAfter(next - 1))
                 .bytes(bytes)
                 .checksum(crc32.getValue() << Integer.SIZE | crc32c.getValue())

@@ -53,7 +53,14 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
         log.sync();
         return firstIndex <= log.alteredIndex()
                 ? CompletableFuture.completedFuture(new ReadResult.OutOfRange())
-                : log.readEntries(firstIndex, log.committedIndex(), maxBytes);
+                : log.readEntries(firstIndex, log.committedIndex(), maxBytes).thenApply(result -> {
+                    // A read that meets a swap starts again, on the compacted segment.
+                    if (firstIndex <= log.alteredIndex() && result instanceof ReadResult.Batches batches) {
+                        batches.bytes().release();
+                        return new ReadResult.OutOfRange();
+                    }
+                    return result;
+                });
     }
 
     private static ReadCommittedResponse answer(Replica replica, ReadResult result) {
