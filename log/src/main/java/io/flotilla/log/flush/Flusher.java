@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -172,6 +173,14 @@ public final class Flusher {
      * @param joined the round to help with; null to begin one
      */
     private void work(Round joined) {
+        try {
+            workOnRounds(joined);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("A flush round of log directory {} outlived the broker's threads", directory);
+        }
+    }
+
+    private void workOnRounds(Round joined) {
         int begun = 0;
         Round round = joined == null ? nextRound() : joined;
         while (round != null && round.work()) {
@@ -227,7 +236,7 @@ public final class Flusher {
         } catch (ShortageException e) {
             LOG.debug("The redo journal of log directory {} cannot be written: {}", directory, e.getMessage());
         } catch (IOException | RuntimeException | Error e) {
-            fence(new LogFailure(LogFailure.Kind.IO, describe(e), e));
+            fence(failureOf(e));
         }
         for (RedoTarget target : shared.uncommitted()) {
             attempt(target, false);
@@ -253,7 +262,7 @@ public final class Flusher {
             } catch (ShortageException e) {
                 stall(target, e);
             } catch (IOException | RuntimeException | Error e) {
-                fence(new LogFailure(LogFailure.Kind.IO, describe(e), e));
+                fence(failureOf(e));
             }
         }
         LogFailure failed = failure.get();
@@ -311,8 +320,10 @@ public final class Flusher {
         return idleSeconds >= HANGING_SECONDS;
     }
 
-    private String describe(Throwable e) {
-        return directory + ": " + e;
+    /** Executors reject tasks only once the broker has stopped, which is no failure of the disk. */
+    private LogFailure failureOf(Throwable e) {
+        LogFailure.Kind kind = e instanceof RejectedExecutionException ? LogFailure.Kind.ABANDONED : LogFailure.Kind.IO;
+        return new LogFailure(kind, directory + ": " + e, e);
     }
 
     /** What is to be done in one round, shared by the workers that do it. */

@@ -64,6 +64,25 @@ class FlusherTest {
     }
 
     @Test
+    void aRoundThatOutlivesTheBrokersThreadsEndsWithoutAFailureOfTheDisk() {
+        ExecutorService loop = Executors.newSingleThreadExecutor();
+        flusher.markDirty(new FlushTarget() {
+            @Override
+            protected void flush() {
+                loop.execute(() -> {});
+            }
+
+            @Override
+            protected void abandon(LogFailure failure) {
+                loop.execute(() -> {});
+            }
+        });
+        loop.shutdown();
+        tasks.runAll();
+        assertThat(fences).extracting(LogFailure::kind).containsExactly(LogFailure.Kind.ABANDONED);
+    }
+
+    @Test
     void aDiskHangsThatGetsNothingDoneForLong() {
         List<Target> targets = List.of(new Target(), new Target());
         for (int second = 0; second < 30; second++) {
