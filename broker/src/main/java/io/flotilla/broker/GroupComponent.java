@@ -26,10 +26,14 @@ import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.log.model.LogId;
+import io.flotilla.wire.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
@@ -100,15 +104,22 @@ final class GroupComponent implements Component {
                 new SyncGroupHandler(groups),
                 new HeartbeatHandler(groups),
                 new LeaveGroupHandler(groups),
-                new ConsumerGroupHeartbeatHandler(
-                        groups, metadata, parts.environment().random()),
-                new ConsumerGroupDescribeHandler(groups, metadata),
+                consumerProtocol(new ConsumerGroupHeartbeatHandler(
+                        groups, metadata, parts.environment().random())),
+                consumerProtocol(new ConsumerGroupDescribeHandler(groups, metadata)),
                 new OffsetCommitHandler(groups, metadata, this::caughtUp),
                 parts.upToDate(new OffsetFetchHandler(groups, metadata)),
                 new OffsetDeleteHandler(groups, metadata),
                 new ListGroupsHandler(groups),
                 new DescribeGroupsHandler(groups),
                 new DeleteGroupsHandler(groups));
+    }
+
+    /** Consumers give up on UNSUPPORTED_VERSION, so only current metadata may say that their protocol is off. */
+    private <Q extends ApiMessage, R extends ApiMessage> Handler<Q, R> consumerProtocol(Handler<Q, R> handler) {
+        BiPredicate<RequestContext, Q> seemsOff =
+                (context, request) -> !ConsumerGroupHeartbeatHandler.isEnabled(parts.metadata());
+        return new UpToDateHandler<>(handler, parts.assignments()::refreshed, seemsOff, seemsOff);
     }
 
     /** Asks the metadata leader only if this broker has heard of topics that its metadata does not know. */

@@ -126,14 +126,23 @@ final class TransactionComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         AddPartitionsToTxnHandler addPartitions = new AddPartitionsToTxnHandler(coordinators, parts.metadata());
+        TxnOffsetCommitHandler commitOffsets =
+                new TxnOffsetCommitHandler(groups.coordinators(), verifier, parts.metadata(), groups::caughtUp);
         return List.of(
                 new FindCoordinatorHandler(groups.coordinators(), coordinators),
                 new InitProducerIdHandler(producerIds, coordinators),
                 new UpToDateHandler<>(
-                        addPartitions, parts.assignments()::refreshed, addPartitions::namesUnknownPartition),
+                        addPartitions,
+                        parts.assignments()::refreshed,
+                        addPartitions::namesUnknownPartition,
+                        addPartitions::tellsProducerOfUnknownPartition),
                 new AddOffsetsToTxnHandler(
                         coordinators, groups.coordinators(), parts.config().get(GroupProperties.OFFSETS_PARTITIONS)),
-                new TxnOffsetCommitHandler(groups.coordinators(), verifier, parts.metadata(), groups::caughtUp),
+                new UpToDateHandler<>(
+                        commitOffsets,
+                        parts.assignments()::refreshed,
+                        commitOffsets::namesNoKnownPartition,
+                        commitOffsets::namesNoKnownPartition),
                 new EndTxnHandler(coordinators),
                 new WriteTxnMarkersHandler(gate, markers),
                 new DescribeTransactionsHandler(coordinators),

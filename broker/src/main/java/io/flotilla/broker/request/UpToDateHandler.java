@@ -22,6 +22,7 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
     private final Handler<Q, R> handler;
     private final Supplier<CompletableFuture<Void>> refreshed;
     private final BiPredicate<RequestContext, Q> which;
+    private final BiPredicate<RequestContext, Q> strict;
     private final LongTasks answers = new LongTasks();
 
     /**
@@ -35,6 +36,21 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
     /** @param which requests that cannot be answered from what is known here */
     public UpToDateHandler(
             Handler<Q, R> handler, Supplier<CompletableFuture<Void>> refreshed, BiPredicate<RequestContext, Q> which) {
+        this(handler, refreshed, which, (context, request) -> false);
+    }
+
+    /**
+     * For a coordinator's API.
+     *
+     * @param strict those among {@code which} that get COORDINATOR_NOT_AVAILABLE if the metadata may still be stale. The client then
+     *     looks for its coordinator again, whereas a wrong answer would make it give up or retry here for ever
+     */
+    public UpToDateHandler(
+            Handler<Q, R> handler,
+            Supplier<CompletableFuture<Void>> refreshed,
+            BiPredicate<RequestContext, Q> which,
+            BiPredicate<RequestContext, Q> strict) {
+        this.strict = strict;
         this.handler = handler;
         this.refreshed = refreshed;
         this.which = which;
@@ -62,8 +78,13 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
         }
         return refreshed
                 .get()
-                .handle((nothing, failure) -> null)
-                .thenComposeAsync(nothing -> handler.handle(context, request), answers.on(context.loop()));
+                .handle((nothing, failure) -> failure != null)
+                .thenComposeAsync(
+                        stale -> stale && strict.test(context, request)
+                                ? CompletableFuture.failedFuture(new ApiException(
+                                        ErrorCode.COORDINATOR_NOT_AVAILABLE, "This broker cannot get current metadata"))
+                                : handler.handle(context, request),
+                        answers.on(context.loop()));
     }
 
     @Override

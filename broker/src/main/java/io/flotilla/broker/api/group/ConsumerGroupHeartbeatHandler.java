@@ -71,7 +71,8 @@ public final class ConsumerGroupHeartbeatHandler
                 Function.identity());
     }
 
-    static boolean isEnabled(MetadataCache metadata) {
+    /** Returns whether the cluster has the consumer group protocol, as far as this broker knows. */
+    public static boolean isEnabled(MetadataCache metadata) {
         return metadata.image().features().level(Feature.CONSUMER_GROUPS) >= 1;
     }
 

@@ -54,6 +54,20 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
                 .anyMatch(partition -> partition.idIn(image) == null);
     }
 
+    /**
+     * Returns whether a producer would hear that a partition is unknown. One that may not write to the topic must not learn whether it
+     * exists, and a broker's request carries other transactions too.
+     */
+    public boolean tellsProducerOfUnknownPartition(RequestContext context, AddPartitionsToTxnRequest request) {
+        MetadataImage image = metadata.image();
+        return context.apiVersion() < FROM_BROKERS_SINCE
+                && context.permissions()
+                        .has(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.v3AndBelowTransactionalId())
+                && partitions(transactions(context, request).get(0)).stream()
+                        .anyMatch(partition -> partition.idIn(image) == null
+                                && context.permissions().has(Operation.WRITE, ResourceType.TOPIC, partition.topic()));
+    }
+
     @Override
     public CompletableFuture<AddPartitionsToTxnResponse> handle(
             RequestContext context, AddPartitionsToTxnRequest request) {

@@ -63,6 +63,13 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
         return ApiKey.TXN_OFFSET_COMMIT;
     }
 
+    /** Returns whether this broker's metadata lacks every partition of a request, which then never reaches a coordinator. */
+    public boolean namesNoKnownPartition(RequestContext context, TxnOffsetCommitRequest request) {
+        MetadataImage image = metadata.image();
+        return request.topics().stream().allMatch(topic -> topic.partitions().stream()
+                .allMatch(partition -> new TxnPartition(topic.name(), partition.partitionIndex()).idIn(image) == null));
+    }
+
     /** Catches up first: an offset that was stored under the id of a deleted topic would not count for its successor. */
     @Override
     public CompletableFuture<TxnOffsetCommitResponse> handle(RequestContext context, TxnOffsetCommitRequest request) {
