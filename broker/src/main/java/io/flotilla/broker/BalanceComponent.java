@@ -27,6 +27,7 @@ import io.flotilla.wire.message.DescribeLogDirsRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Moves replicas and leaders: for balance, maintenance and decommissions, on request, and away from full or hanging disks. */
@@ -39,13 +40,13 @@ final class BalanceComponent implements Component {
     private final BalanceQueries queries;
     private final DiskRelief diskRelief;
 
-    BalanceComponent(BrokerParts parts, MetadataLeader controller) {
+    BalanceComponent(BrokerParts parts, MetadataLeader controller, BooleanSupplier stopping) {
         this.controller = controller;
         this.parts = parts;
         BrokerConfig config = parts.config();
         int nodeId = config.nodeId();
         RoomQuery freeSpace = new RoomQuery(parts.peers(), config.get(StorageProperties.MIN_FREE_BYTES));
-        this.transfer = new TransferLeaderHandler(nodeId, parts.replicas(), parts.peers());
+        this.transfer = new TransferLeaderHandler(nodeId, parts.replicas(), parts.peers(), stopping);
         EventLoop loop = parts.metadataLoop();
         Observer observer = observer(parts);
         TransferQueue transfers = new TransferQueue(

@@ -99,7 +99,7 @@ public final class Broker {
         all.add(shareState);
         all.add(new ShareComponent(parts, shareState.store()));
         all.add(new ShareGroupComponent(parts, groups, shareState.offsets()));
-        all.add(new BalanceComponent(parts, controller.leader()));
+        all.add(new BalanceComponent(parts, controller.leader(), stopBegun::get));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));
         TierComponent tier = new TierComponent(parts, controller.leader());

@@ -100,6 +100,14 @@ final class LeaderAnnouncer implements Shard.LeaderSink {
     }
 
     @Override
+    public NodeSet reportedInSync(PartitionId partition, int term) {
+        Leaders.Leadership known = leaders.leadership(partition);
+        return known == null || known.inSync() == null || known.leader().term() != term
+                ? NodeSet.EMPTY
+                : known.inSync();
+    }
+
+    @Override
     public void offline(PartitionId partition, boolean offline) {
         loop.execute(() -> {
             ReplicaReport before = current(partition);

@@ -58,6 +58,7 @@ public final class Replica extends ReplicaView {
     private final RecordDeletion deletion;
     private final ServingRules rules;
     private final MinInSync minInSync;
+    private final InSyncReport inSyncReport;
     private final ForcedSyncs forcedSyncs;
 
     /** Those who wait for a record to read, by the high watermark that makes it readable. */
@@ -97,6 +98,7 @@ public final class Replica extends ReplicaView {
         this.rules = rules;
         this.records = new ReplicaReads(name, log, shard);
         this.minInSync = new MinInSync(this, shard);
+        this.inSyncReport = new InSyncReport(this, shard);
         this.writes = new ReplicaWrites(this, shard.clock(), backlog, transactions, appender, minInSync);
         this.forcedSyncs = new ForcedSyncs(log, shard.loop());
         this.repair = new ReplicaRepair(this, log, peers, shard.logThrottle());
@@ -470,7 +472,7 @@ public final class Replica extends ReplicaView {
     private void resign(ErrorCode why) {
         role = Role.FOLLOWER;
         lead(false);
-        shard.announcer().inSync(id, term, NodeSet.EMPTY);
+        inSyncReport.changed(NodeSet.EMPTY);
         shard.announcer().offline(id, !closed);
         endWaits(why);
     }
@@ -521,6 +523,10 @@ public final class Replica extends ReplicaView {
             boolean anotherTerm = newTerm != term;
             if (newRole == Role.LEADER && (role != Role.LEADER || anotherTerm)) {
                 shard.metrics().elections.increment();
+            }
+            // Only a transfer makes a candidate of a follower that has a leader: other elections begin with a pre-vote.
+            if (role == Role.FOLLOWER && leaderId != RaftCore.NO_NODE && newRole == Role.CANDIDATE) {
+                inSyncReport.takingOver(newTerm);
             }
             role = newRole;
             term = newTerm;
@@ -583,7 +589,7 @@ public final class Replica extends ReplicaView {
         @Override
         public void inSyncChanged(NodeSet inSync) {
             if (rules.announces(!inSync.isEmpty())) {
-                shard.announcer().inSync(id, term, inSync);
+                inSyncReport.changed(inSync);
             }
         }
 

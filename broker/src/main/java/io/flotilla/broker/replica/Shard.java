@@ -60,6 +60,9 @@ public final class Shard {
         /** @param inSync of the replica as leader of this term; empty when it does not lead */
         void inSync(PartitionId partition, int term, NodeSet inSync);
 
+        /** Returns what the leader of this term reports as in sync; empty if it has resigned or reports nothing. */
+        NodeSet reportedInSync(PartitionId partition, int term);
+
         /** @param offline whether the replica has stopped or cannot be opened */
         void offline(PartitionId partition, boolean offline);
     }

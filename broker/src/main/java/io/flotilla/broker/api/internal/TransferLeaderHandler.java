@@ -15,22 +15,27 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TransferLeaderRequest;
 import io.flotilla.wire.message.TransferLeaderResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * TransferLeader (32012), private to brokers: hands over a partition led here. Also the asking side: a transfer of a partition
- * that is led elsewhere goes to its leader.
+ * that is led elsewhere goes to its leader, unless the target says that it is stopping or repairing its replica.
  */
 public final class TransferLeaderHandler
         implements Handler<TransferLeaderRequest, TransferLeaderResponse>, LeaderTransfer {
     private static final long TIMEOUT_MS = 10_000;
+    private static final long PROBE_TIMEOUT_MS = 2_000;
     private static final long LOOK_MS = 20;
     private static final int LOOKS = 100;
 
     private final int nodeId;
     private final Replicas replicas;
     private final Peers peers;
+    private final BooleanSupplier stopping;
 
-    public TransferLeaderHandler(int nodeId, Replicas replicas, Peers peers) {
+    /** @param stopping whether this broker has begun to stop; any thread */
+    public TransferLeaderHandler(int nodeId, Replicas replicas, Peers peers, BooleanSupplier stopping) {
+        this.stopping = stopping;
         this.nodeId = nodeId;
         this.replicas = replicas;
         this.peers = peers;
@@ -48,8 +53,11 @@ public final class TransferLeaderHandler
 
     @Override
     public CompletableFuture<TransferLeaderResponse> handle(RequestContext context, TransferLeaderRequest request) {
-        return transferHere(new PartitionId(request.topicId(), request.partition()), request.target())
-                .thenApply(TransferLeaderHandler::response);
+        PartitionId partition = new PartitionId(request.topicId(), request.partition());
+        return request.probe()
+                ? isFitHere(partition)
+                        .thenApply(fit -> response(fit ? ErrorCode.NONE : ErrorCode.REPLICA_NOT_AVAILABLE))
+                : transferHere(partition, request.target()).thenApply(TransferLeaderHandler::response);
     }
 
     @Override
@@ -69,14 +77,42 @@ public final class TransferLeaderHandler
 
     @Override
     public CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to) {
+        return isFit(partition, to)
+                .thenCompose(fit -> fit
+                        ? askLeader(partition, from, to)
+                        : CompletableFuture.completedFuture(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE));
+    }
+
+    /** A replica that is stopping or being repaired would only give the leadership away again, and pause its clients twice. */
+    private CompletableFuture<Boolean> isFit(PartitionId partition, int target) {
+        if (target == nodeId) {
+            return isFitHere(partition);
+        }
+        TransferLeaderRequest probe = request(partition, target).probe(true).build();
+        return peers.<TransferLeaderResponse>call(target, api(), (short) 0, probe, PROBE_TIMEOUT_MS)
+                .handle((response, failure) ->
+                        failure == null && response.errorCode() != ErrorCode.REPLICA_NOT_AVAILABLE.code());
+    }
+
+    private CompletableFuture<Boolean> isFitHere(PartitionId partition) {
+        Replica replica = replicas.get(partition);
+        return replica == null || stopping.getAsBoolean()
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.supplyAsync(() -> replica.isServing() && !replica.isRepairing(), replica.loop());
+    }
+
+    private static TransferLeaderRequest.Builder request(PartitionId partition, int target) {
+        return TransferLeaderRequest.builder()
+                .topicId(partition.topicId())
+                .partition(partition.partition())
+                .target(target);
+    }
+
+    private CompletableFuture<ErrorCode> askLeader(PartitionId partition, int from, int to) {
         if (from == nodeId) {
             return transferHere(partition, to);
         }
-        TransferLeaderRequest request = TransferLeaderRequest.builder()
-                .topicId(partition.topicId())
-                .partition(partition.partition())
-                .target(to)
-                .build();
+        TransferLeaderRequest request = request(partition, to).build();
         return peers.<TransferLeaderResponse>call(from, api(), (short) 0, request, TIMEOUT_MS)
                 .handle((response, failure) ->
                         failure == null ? ErrorCode.of(response.errorCode()) : ErrorCode.NOT_LEADER_OR_FOLLOWER);
