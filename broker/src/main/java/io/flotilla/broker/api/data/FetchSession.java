@@ -117,6 +117,10 @@ final class FetchSession {
         }
     }
 
+    int size() {
+        return wanted.size();
+    }
+
     /** All partitions wanted, the one served longest ago first. */
     List<Wanted> wanted() {
         return List.copyOf(wanted.values());

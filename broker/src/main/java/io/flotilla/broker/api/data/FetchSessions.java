@@ -17,6 +17,10 @@ import java.util.random.RandomGenerator;
  */
 public final class FetchSessions {
     static final int NO_SESSION = 0;
+
+    /** Each request can add partitions to a session, also unknown ones. A client that wants more fetches without a session. */
+    static final int MAX_PARTITIONS = 50_000;
+
     private static final int INITIAL_EPOCH = 0;
     private static final int FINAL_EPOCH = -1;
     private static final long SAFE_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -62,7 +66,8 @@ public final class FetchSessions {
         if (request.sessionEpoch() == FINAL_EPOCH || request.sessionEpoch() == INITIAL_EPOCH) {
             sessions.computeIfPresent(
                     request.sessionId(), (id, old) -> old.owner().equals(principal) ? null : old);
-            boolean keep = request.sessionEpoch() == INITIAL_EPOCH && makeRoom();
+            boolean keep =
+                    request.sessionEpoch() == INITIAL_EPOCH && partitionsOf(request) <= MAX_PARTITIONS && makeRoom();
             FetchSession session = new FetchSession(keep ? newId() : NO_SESSION, byId, principal);
             session.enter(clock.nanoTime());
             session.update(request);
@@ -86,7 +91,17 @@ public final class FetchSessions {
             return new Opened.Refused(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
         }
         session.update(request);
+        if (session.size() > MAX_PARTITIONS) {
+            sessions.remove(session.id(), session);
+            return new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        }
         return new Opened.Session(session, true, session.id());
+    }
+
+    private static int partitionsOf(FetchRequest request) {
+        return request.topics().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
     }
 
     /** The request is answered; the session can take the next one. */

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The share groups of one partition of {@code __consumer_offsets}. Refusals are {@link CoordinatorException}s. */
 public final class ShareGroups extends MemberGroups<Long, ShareMember, PartitionId> {
+    /** A share group never expires, because its progress would go with it. Nothing else bounds their number. */
+    static final int MAX_GROUPS = 10_000;
+
     private static final int LEAVE_EPOCH = -1;
     private static final int MAX_MEMBER_ID_LENGTH = 36;
 
@@ -52,7 +55,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         validate(request);
         requireUnlocked(request.groupId());
         String memberId = request.memberId();
-        Change<Long, ShareMember, PartitionId> change = open(request.groupId(), request.memberEpoch() == 0);
+        Change<Long, ShareMember, PartitionId> change = openWithinLimit(request.groupId(), request.memberEpoch() == 0);
         ShareGroupHeartbeatResponse.Builder response =
                 ShareGroupHeartbeatResponse.builder().memberId(memberId);
         if (request.memberEpoch() == LEAVE_EPOCH) {
@@ -77,6 +80,16 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         return change.finish(response.memberEpoch(standing.progress().epoch())
                 .heartbeatIntervalMs(standing.heartbeatIntervalMs())
                 .build());
+    }
+
+    private Change<Long, ShareMember, PartitionId> openWithinLimit(String groupId, boolean create) {
+        if (create && !contains(groupId) && groupIds().size() >= MAX_GROUPS) {
+            throw new CoordinatorException(
+                    ErrorCode.GROUP_MAX_SIZE_REACHED,
+                    "This group's partition of __consumer_offsets has " + MAX_GROUPS
+                            + " share groups, which is the limit. Delete those that are no longer used.");
+        }
+        return open(groupId, create);
     }
 
     private static void validate(ShareGroupHeartbeatRequest request) {
@@ -157,7 +170,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
             Supplier<CompletableFuture<?>> work,
             Supplier<List<MachineRecord>> onSuccess) {
         requireUnlocked(groupId);
-        Change<Long, ShareMember, PartitionId> change = open(groupId, create);
+        Change<Long, ShareMember, PartitionId> change = openWithinLimit(groupId, create);
         if (!change.group().members().isEmpty()) {
             throw new CoordinatorException(
                     ErrorCode.NON_EMPTY_GROUP, "The share group has members. Stop its consumers first.");

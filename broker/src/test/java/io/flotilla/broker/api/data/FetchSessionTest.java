@@ -3,6 +3,7 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.api.data.FetchSessions.Opened;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,26 @@ class FetchSessionTest {
         assertThat(partitions(fetch(request(session, 3, two(1, 0)))))
                 .as("offset moved on")
                 .isEmpty();
+    }
+
+    @Test
+    void aSessionThatOutgrowsItsLimitEndsAndTheClientFetchesWithoutOne() {
+        int session = ((Opened.Session) open(request(0, 0, two(0, 0, 1)))).responseId();
+        FetchRequest.Topic more =
+                two(0, IntStream.rangeClosed(2, FetchSessions.MAX_PARTITIONS).toArray());
+        assertThat(open(request(session, 1, more))).isEqualTo(new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND));
+        assertThat(sessions.size()).isZero();
+
+        assertThat(open(request(0, 0, two(0, 0, 1), more))).isInstanceOf(Opened.Session.class);
+        assertThat(sessions.size()).isZero();
+    }
+
+    private Opened open(FetchRequest.Builder request) {
+        Opened opened = sessions.open(request.build(), true, Principal.BROKER);
+        if (opened instanceof Opened.Session found) {
+            sessions.close(found.session());
+        }
+        return opened;
     }
 
     @Test

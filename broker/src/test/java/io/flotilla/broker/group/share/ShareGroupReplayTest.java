@@ -1,6 +1,7 @@
 package io.flotilla.broker.group.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.MachineHost;
@@ -14,6 +15,7 @@ import io.flotilla.broker.group.GroupSettings;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ShareGroupDescribeResponse;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import io.flotilla.wire.record.Record;
@@ -27,6 +29,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random histories of share groups, compacted at random, replay to the groups that wrote them. */
@@ -63,6 +66,26 @@ class ShareGroupReplayTest {
             sizesSeen.add(groups.size());
         }
         assertThat(sizesSeen).contains(1, 2);
+    }
+
+    @Test
+    @Tag("full")
+    void aCoordinatorAtItsLimitTakesANewGroupOnlyOnceAnotherIsDeleted() {
+        log.lead();
+        for (int i = 0; i < ShareGroups.MAX_GROUPS; i++) {
+            assertThat(heartbeat("g" + i, 0)).isCompleted();
+        }
+        assertThatThrownBy(heartbeat("new", 0)::join).hasMessageContaining("Delete those that are no longer used");
+        assertThat(heartbeat("g0", 0)).isCompleted();
+
+        assertThat(heartbeat("g0", -1)).isCompleted();
+        assertThat(submit(machine -> machine.delete("g0"))).isCompletedWithValue(ErrorCode.NONE);
+        assertThat(heartbeat("new", 0)).isCompleted();
+    }
+
+    private CompletableFuture<?> heartbeat(String group, int epoch) {
+        ShareGroupHeartbeatRequest request = new ShareGroupHeartbeatRequest(group, "m", epoch, null, TOPICS);
+        return submit(machine -> machine.type(ShareGroups.class).heartbeat(request, "client", "/host"));
     }
 
     /** Refusals are part of the history. */
