@@ -2,7 +2,6 @@ package io.flotilla.cli;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.ConsoleAppender;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.NullMarked;
 /** Points Logback at the format and the file that a broker's properties ask for. */
 @NullMarked
 final class BrokerLog {
-    /** The same as in {@code logback.xml}. */
-    private static final String PATTERN = "%d{yyyy-MM-dd HH:mm:ss.SSSXXX} %-5level %logger{0}: %msg%n";
-
     private final LoggerContext context;
     private final BrokerConfig config;
 
@@ -52,7 +48,7 @@ final class BrokerLog {
         OutputStreamAppender<ILoggingEvent> appender = file == null ? standardError() : rotating(file);
         appender.setContext(context);
         appender.setName("broker");
-        appender.setEncoder(encoder(json ? new JsonLayout(config.nodeId()) : textLayout()));
+        appender.setEncoder(encoder(json ? new JsonLayout(config.nodeId()) : new TextLayout()));
         appender.start();
         if (!appender.isStarted()) {
             throw new CommandException("cannot write " + LoggingProperties.FILE + " " + file
@@ -92,12 +88,6 @@ final class BrokerLog {
         return appender;
     }
 
-    private static Layout<ILoggingEvent> textLayout() {
-        PatternLayout layout = new PatternLayout();
-        layout.setPattern(PATTERN);
-        return layout;
-    }
-
     private LayoutWrappingEncoder<ILoggingEvent> encoder(Layout<ILoggingEvent> layout) {
         layout.setContext(context);
         layout.start();
@@ -132,7 +122,7 @@ final class BrokerLog {
             if (event.getThrowableProxy() != null) {
                 fields.put("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
-            return Json.line(fields) + "\n";
+            return Escapes.line(Json.line(fields)) + "\n";
         }
     }
 }

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -204,7 +205,9 @@ final class ConsumeCommand implements Runnable {
                 "--until-end needs --from-beginning, --from-time, --last or --offset");
         topics = topics.stream().distinct().toList();
         try {
-            format = json ? RecordJson::write : new RecordFormat(pattern)::write;
+            UnaryOperator<RecordFormat.Part> shown =
+                    spec.commandLine().getOut() instanceof TerminalWriter ? RecordFormat::escaping : part -> part;
+            format = json ? shown.apply(RecordJson::write) : new RecordFormat(pattern, shown)::write;
         } catch (IllegalArgumentException e) {
             usage.require(false, "--format: " + e.getMessage());
         }

@@ -62,13 +62,34 @@ public final class Flotilla implements Runnable {
         // System.out encodes by the locale and swallows errors; bytes and UTF-8 do neither.
         OutputStream out = new FileOutputStream(FileDescriptor.out);
         OutputStream err = new FileOutputStream(FileDescriptor.err);
-        System.exit(run(System.in, out, err, args));
+        System.exit(run(System.in, out, err, Terminal.shows("stdout"), Terminal.shows("stderr"), args));
     }
 
     /** Runs one command and returns its exit code; the way in for tests too. */
     public static int run(InputStream in, OutputStream out, OutputStream err, String... args) {
+        return run(in, out, err, false, false, args);
+    }
+
+    /** Like the shorter form, and escapes control characters on the streams that a terminal shows. */
+    static int run(
+            InputStream in,
+            OutputStream out,
+            OutputStream err,
+            boolean outIsTerminal,
+            boolean errIsTerminal,
+            String... args) {
         Output output = new Output(out);
         CommandLine command = commandLine(in, output, err);
+        command.setExecutionStrategy(parsed -> {
+            // Help has colours, and no text of users.
+            Integer helped = CommandLine.executeHelpRequest(parsed);
+            if (helped != null) {
+                return helped;
+            }
+            command.setOut(outIsTerminal ? new TerminalWriter(command.getOut()) : command.getOut());
+            command.setErr(errIsTerminal ? new TerminalWriter(command.getErr()) : command.getErr());
+            return new CommandLine.RunLast().execute(parsed);
+        });
         int exitCode = command.execute(withoutNestedHelp(args));
         if (output.problem() != null) {
             command.getErr().println("flotilla: cannot write the output: " + output.problem());
@@ -146,7 +167,7 @@ public final class Flotilla implements Runnable {
         }
         boolean group = !command.getSubcommands().isEmpty();
         if (group) {
-            command.usage(err);
+            command.usage(TerminalWriter.unescaped(err));
         } else {
             err.println("Help: " + command.getCommandSpec().qualifiedName() + " --help");
         }

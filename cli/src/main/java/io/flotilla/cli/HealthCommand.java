@@ -139,7 +139,7 @@ final class HealthCommand implements Callable<Integer> {
                 Amounts.count(state.partitions().size(), "partition"));
         for (Finding finding : health.findings()) {
             String listed = finding.partitions().isEmpty() ? "" : " (" + some(finding.partitions()) + ")";
-            out.printf("  %-8s  %s%s%n", finding.severity(), finding.message(), listed);
+            out.printf("  %-8s  %s%s%n", finding.severity(), Escapes.line(finding.message()), listed);
             if (!finding.kind().advice().isEmpty()) {
                 out.printf("  %-8s  %s%n", "", finding.kind().advice());
             }

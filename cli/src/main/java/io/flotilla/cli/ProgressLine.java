@@ -19,7 +19,7 @@ final class ProgressLine implements AutoCloseable {
     private Duration nextPlain = Duration.ZERO;
 
     ProgressLine(PrintWriter out, boolean terminal) {
-        this.out = out;
+        this.out = TerminalWriter.unescaped(out);
         this.terminal = terminal;
     }
 
@@ -30,16 +30,16 @@ final class ProgressLine implements AutoCloseable {
             int filled = (int) (fraction * BAR_WIDTH);
             out.printf(
                     "%s[%s%s] %3d%%  %s",
-                    CLEAR_LINE, "#".repeat(filled), "-".repeat(BAR_WIDTH - filled), percent, text);
+                    CLEAR_LINE, "#".repeat(filled), "-".repeat(BAR_WIDTH - filled), percent, Escapes.line(text));
         } else if (elapsed.compareTo(nextPlain) >= 0) {
             nextPlain = elapsed.plus(PLAIN_INTERVAL);
-            out.printf("%3d%%  %s%n", percent, text);
+            out.printf("%3d%%  %s%n", percent, Escapes.line(text));
         }
     }
 
     /** Prints a line that stays. */
     void note(String text) {
-        out.println((terminal ? CLEAR_LINE : "") + text);
+        out.println((terminal ? CLEAR_LINE : "") + Escapes.text(text));
     }
 
     /** Removes the bar. */

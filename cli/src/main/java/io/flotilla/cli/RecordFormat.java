@@ -4,11 +4,13 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Writes records as a pattern says, with kcat's letters. Keys and values go out as the bytes they are. */
 final class RecordFormat {
@@ -23,8 +25,11 @@ final class RecordFormat {
         void write(TopicPartition partition, Record record, OutputStream out) throws IOException;
     }
 
-    /** @throws IllegalArgumentException when the pattern has an unknown letter */
-    RecordFormat(String pattern) {
+    /**
+     * @param fields wraps what each letter writes, but not the pattern's own text
+     * @throws IllegalArgumentException when the pattern has an unknown letter
+     */
+    RecordFormat(String pattern, UnaryOperator<Part> fields) {
         StringBuilder literal = new StringBuilder();
         for (int i = 0; i < pattern.length(); i++) {
             char c = pattern.charAt(i);
@@ -34,7 +39,7 @@ final class RecordFormat {
             }
             if (c == '%' && pattern.charAt(i + 1) != '%') {
                 addLiteral(literal);
-                parts.add(part(pattern.charAt(++i)));
+                parts.add(fields.apply(part(pattern.charAt(++i))));
             } else {
                 literal.append(special ? escaped(c, pattern.charAt(++i)) : c);
             }
@@ -46,6 +51,15 @@ final class RecordFormat {
         for (Part part : parts) {
             part.write(partition, record, out);
         }
+    }
+
+    /** Returns a part that is safe for a terminal: UTF-8 text with {@link Escapes#text}. */
+    static Part escaping(Part part) {
+        return (partition, record, out) -> {
+            ByteArrayOutputStream raw = new ByteArrayOutputStream();
+            part.write(partition, record, raw);
+            write(Escapes.text(raw.toString(StandardCharsets.UTF_8)), out);
+        };
     }
 
     private void addLiteral(StringBuilder literal) {

@@ -23,10 +23,19 @@ final class Terminal {
         }
     }
 
+    /**
+     * Whether a terminal shows a stream, {@code stdout} or {@code stderr}. Java cannot tell that of one stream alone, so {@code
+     * bin/flotilla} passes it on.
+     */
+    static boolean shows(String stream) {
+        String told = System.getProperty("flotilla.terminal." + stream);
+        return told == null ? isPresent() : Boolean.parseBoolean(told);
+    }
+
     /** Asks a question and returns whether the answer is yes. */
     static boolean confirm(String question) {
         Console console = System.console();
-        String answer = console == null ? null : console.readLine("%s [y/N] ", question);
+        String answer = console == null ? null : console.readLine("%s [y/N] ", Escapes.text(question));
         return answer != null && answer.strip().matches("(?i)y|yes");
     }
 }

@@ -3,8 +3,14 @@ package io.flotilla.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.joran.spi.JoranException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.broker.config.BrokerConfig;
@@ -14,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +50,38 @@ class BrokerLogTest {
         assertThat(line.get("broker").asInt()).isEqualTo(7);
         assertThat(line.get("exception").asText()).contains("no space");
         assertThat(OffsetDateTime.parse(line.get("time").asText()).getYear()).isGreaterThan(2000);
+    }
+
+    @Test
+    void aClientsTextForgesNoLineAndTheStackTraceStaysReadable() throws IOException {
+        String id = "a\n2030-01-01 ERROR forged\r\033[2J\u009b\u2028";
+        String escaped = "a\\n2030-01-01 ERROR forged\\x0d\\x1b[2J\\u009b\\u2028";
+        IOException failure = new IOException(id, new IllegalStateException(id));
+        failure.addSuppressed(new IllegalArgumentException(id));
+        Path file = dir.resolve("broker.log");
+        logger(Map.of("logging.file", file.toString())).warn("member {} left", id, failure);
+
+        List<String> lines = Files.readAllLines(file);
+        assertThat(lines.get(0)).endsWith(" WARN  test: member " + escaped + " left");
+        assertThat(lines.get(2)).startsWith("\tat io.flotilla.cli.BrokerLogTest.");
+        assertThat(lines.stream().skip(1).filter(line -> !line.matches("\t+(at |\\.\\.\\. ).*")))
+                .containsExactly(
+                        "java.io.IOException: " + escaped,
+                        "\tSuppressed: java.lang.IllegalArgumentException: " + escaped,
+                        "Caused by: java.lang.IllegalStateException: " + escaped);
+    }
+
+    @Test
+    void theDefaultLogOnStandardErrorEscapesToo() throws JoranException {
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        configurator.doConfigure(BrokerLog.class.getResource("/logback.xml"));
+        ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        var console = (OutputStreamAppender<ILoggingEvent>) root.getAppender("console");
+
+        assertThat(console.getEncoder().encode(new LoggingEvent("", root, Level.INFO, "a\nb", null, null)))
+                .asString()
+                .endsWith("INFO  ROOT: a\\nb\n");
     }
 
     @Test

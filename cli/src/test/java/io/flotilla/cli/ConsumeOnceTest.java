@@ -2,6 +2,7 @@ package io.flotilla.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.client.FakeKafka;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.FetchRequest;
@@ -42,6 +43,29 @@ class ConsumeOnceTest extends CommandFixture {
                     .isZero();
             assertThat(out()).isEqualTo("t-0@10 k=v [] 5 100%\nt-0@11 =zürich [a=1,b=] 6 100%\n");
         }
+    }
+
+    @Test
+    void aTerminalGetsRecordsEscapedAndAPipeGetsThemAsTheyAre() throws IOException {
+        String value = "\033]0;title\007\u009b2J\tü\n";
+        try (FakeKafka kafka = withRecords(0, value)) {
+            assertThat(consumeOne(kafka, false, "-f", "%s")).isEqualTo(value);
+            assertThat(consumeOne(kafka, true, "-f", "\033[1m%s")).isEqualTo("\033[1m\\x1b]0;title\\x07\\u009b2J\tü\n");
+            String json = consumeOne(kafka, true, "--json");
+            assertThat(json.strip()).doesNotContainPattern("\\p{Cc}");
+            assertThat(new ObjectMapper().readTree(json))
+                    .isEqualTo(new ObjectMapper().readTree(consumeOne(kafka, false, "--json")));
+        }
+    }
+
+    private String consumeOne(FakeKafka kafka, boolean terminal, String... options) {
+        List<String> args =
+                new ArrayList<>(List.of("consume", "t", "--from-beginning", "-n1", "-b", kafka.bootstrap()));
+        args.addAll(List.of(options));
+        out.reset();
+        assertThat(Flotilla.run(InputStream.nullInputStream(), out, err, terminal, true, args.toArray(String[]::new)))
+                .isZero();
+        return out();
     }
 
     @Test
@@ -126,6 +150,10 @@ class ConsumeOnceTest extends CommandFixture {
 
     /** One partition whose first batch holds the offsets 10 and 11. */
     private static FakeKafka withRecords(int port) throws IOException {
+        return withRecords(port, "v");
+    }
+
+    private static FakeKafka withRecords(int port, String firstValue) throws IOException {
         FakeKafka kafka = new FakeKafka(port).topic("t", 1);
         kafka.on(ApiKey.LIST_OFFSETS, ListOffsetsRequest.class, request -> ListOffsetsResponse.builder()
                 .topics(List.of(ListOffsetsResponse.Topic.builder()
@@ -143,7 +171,7 @@ class ConsumeOnceTest extends CommandFixture {
                             .topicId(FakeKafka.TOPIC_ID)
                             .partitions(List.of(FetchResponse.Partition.builder()
                                     .highWatermark(12)
-                                    .records(from < 12 ? batch() : Unpooled.EMPTY_BUFFER)
+                                    .records(from < 12 ? batch(firstValue) : Unpooled.EMPTY_BUFFER)
                                     .build()))
                             .build()))
                     .build();
@@ -151,12 +179,12 @@ class ConsumeOnceTest extends CommandFixture {
         return kafka;
     }
 
-    private static ByteBuf batch() {
+    private static ByteBuf batch(String firstValue) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
             ByteBuf value = Unpooled.copiedBuffer("zürich", StandardCharsets.UTF_8);
             List<RecordHeader> headers = List.of(RecordHeader.of("a", "1"), new RecordHeader("b", null));
             ByteBuf batch = builder.baseOffset(10)
-                    .append(5, "k", "v")
+                    .append(5, "k", firstValue)
                     .append(new Record(11, 6, null, value, headers))
                     .build();
             // The fake copies it into its answer and releases nothing: leave that to the garbage collector.
