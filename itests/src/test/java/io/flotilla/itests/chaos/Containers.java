@@ -57,6 +57,7 @@ final class Containers implements AutoCloseable {
                 .withEnv("FLOTILLA_ADVERTISED_LISTENERS", "PLAINTEXT://" + address(id))
                 .withEnv("FLOTILLA_LOG_SEGMENT_BYTES", "65536")
                 .withEnv("FLOTILLA_HEAP", "256m")
+                .withEnv("FLOTILLA_OPTS", Command.SHORT_LIVED_JVM)
                 .withCreateContainerCmdModifier(
                         create -> Objects.requireNonNull(create.getHostConfig()).withPortBindings(port))
                 .waitingFor(Wait.forHealthcheck());

@@ -188,6 +188,7 @@ final class Pods implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of(
                 "unshare", "--map-user=" + context.get("runAsUser"), "--map-group=" + context.get("runAsGroup")));
         words.addAll(List.of("env", "-i", "PATH=/opt/flotilla/bin:/usr/bin:/bin", "JAVA_HOME=" + JAVA_HOME));
+        words.add("FLOTILLA_OPTS=" + Command.SHORT_LIVED_JVM);
         pod.environment().forEach((name, value) -> words.add(name + "=" + value));
         return words;
     }

@@ -20,8 +20,7 @@ final class Background implements AutoCloseable {
 
     /** Starts a command after {@link #kill}. */
     void start(Command command) throws IOException {
-        process = new ProcessBuilder(command.words())
-                .directory(command.directory().toFile())
+        process = command.builder()
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();

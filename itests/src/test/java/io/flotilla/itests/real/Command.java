@@ -12,6 +12,10 @@ import java.util.concurrent.TimeUnit;
 
 /** A program to run to its end, with what it is told on its standard input. Immutable. */
 public record Command(List<String> words, Path directory, String input, Duration limit) {
+    /** {@code FLOTILLA_OPTS} for the brokers of a test, which end before C2 has paid for its work. */
+    public static final String SHORT_LIVED_JVM =
+            "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -XX:+UseSerialGC";
+
     private static final Duration LIMIT = Duration.ofSeconds(120);
 
     /** What a program left behind. Output and error output are kept apart, so that warnings do not spoil the first. */
@@ -55,6 +59,13 @@ public record Command(List<String> words, Path directory, String input, Duration
         return new Command(words, directory, input, other);
     }
 
+    /** For this program in its directory. Brokers that it starts through {@code bin/flotilla} get {@link #SHORT_LIVED_JVM}. */
+    ProcessBuilder builder() {
+        ProcessBuilder builder = new ProcessBuilder(words).directory(directory.toFile());
+        builder.environment().putIfAbsent("FLOTILLA_OPTS", SHORT_LIVED_JVM);
+        return builder;
+    }
+
     /** Whether the program is there and ends well, in time. */
     public boolean works() {
         try {
@@ -77,8 +88,7 @@ public record Command(List<String> words, Path directory, String input, Duration
             Path stdin = Files.createTempFile("command", ".in");
             try {
                 Files.writeString(stdin, input);
-                Process process = new ProcessBuilder(words)
-                        .directory(directory.toFile())
+                Process process = builder()
                         .redirectInput(stdin.toFile())
                         .redirectOutput(output.toFile())
                         .redirectError(errors.toFile())

@@ -23,9 +23,6 @@ class CommandLineTest {
     private static final int METRICS_OFFSET = 552;
     private static final long LIMIT_SECONDS = 120;
 
-    /** What of the machine's processors this system may use, if that is limited. */
-    private static final Path CPU_LIMIT = Path.of("/sys/fs/cgroup/cpu.max");
-
     /** What a command left behind. */
     private record Done(int exitCode, String out, String err) {
         List<String> lines() {
@@ -140,13 +137,15 @@ class CommandLineTest {
 
     @Test
     @Tag("full")
-    void aBrokerHasTheSecondCompilerWhereThereAreProcessorsToSpare() throws Exception {
+    void aBrokerHasBothCompilersAndG1UnlessTheUserChoosesOtherwise() throws Exception {
         program("jdk/bin/java", "echo \"$@\"");
-        program("bin/getconf", "echo $PROCESSORS");
-        assertThat(run(withFakes("PROCESSORS=2", "start"), "").out()).contains(" -XX:TieredStopAtLevel=1 ");
-        if (!Files.exists(CPU_LIMIT) || Files.readString(CPU_LIMIT).startsWith("max")) {
-            assertThat(run(withFakes("PROCESSORS=4", "start"), "").out()).contains(" -XX:TieredStopAtLevel=4 ");
-        }
+        assertThat(run(withFakes("FLOTILLA_OPTS=", "start"), "").out())
+                .contains(" -XX:+UseG1GC ")
+                .doesNotContain("TieredStopAtLevel", "UseSerialGC");
+        assertThat(run(withFakes("FLOTILLA_OPTS=" + Command.SHORT_LIVED_JVM, "start"), "")
+                        .out())
+                .contains(Command.SHORT_LIVED_JVM)
+                .doesNotContain("UseG1GC");
     }
 
     /** Asks for buffers until there are no more, and says what it is told then. */
@@ -196,7 +195,7 @@ class CommandLineTest {
                 kill -TERM $PPID
                 exec sleep 60""");
         Files.writeString(dir.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
-        Done ended = run(withFakes("PROCESSORS=2", "start"), "");
+        Done ended = run(withFakes("FLOTILLA_OPTS=", "start"), "");
         assertThat(ended.exitCode()).isNotZero();
         try (Stream<Path> files = Files.list(home)) {
             assertThat(files.map(file -> file.getFileName().toString())).noneMatch(name -> name.startsWith("classes-"));
@@ -208,7 +207,7 @@ class CommandLineTest {
     void itSaysWhereABrokerMayHaveTooFewFilesOpen() throws Exception {
         program("jdk/bin/java", "echo started");
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 40 && exec \"$@\"", "sh"));
-        command.addAll(withFakes("PROCESSORS=2", "start"));
+        command.addAll(withFakes("FLOTILLA_OPTS=", "start"));
         Done refused = run(command, "");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.out()).isEmpty();
@@ -279,6 +278,7 @@ class CommandLineTest {
                 .redirectError(err.toFile())
                 .directory(dir.toFile());
         builder.environment().put("FLOTILLA_BOOTSTRAP", bootstrap());
+        builder.environment().putIfAbsent("FLOTILLA_OPTS", Command.SHORT_LIVED_JVM);
         Process process = builder.start();
         try (var stdin = process.getOutputStream()) {
             stdin.write(input.getBytes(StandardCharsets.UTF_8));
