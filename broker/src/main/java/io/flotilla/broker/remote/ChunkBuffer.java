@@ -32,9 +32,10 @@ final class ChunkBuffer {
      * A downloaded chunk.
      *
      * @param bytes never changed, nor are its position and limit
-     * @param readAhead how many chunks to download after this one when it is read
+     * @param readAhead the size in chunks of the read-ahead window that asked for it; 1 if a reader did
+     * @param arrivedNanos when its download ended
      */
-    record Entry(ByteBuffer bytes, int readAhead) {}
+    record Entry(ByteBuffer bytes, int readAhead, long arrivedNanos) {}
 
     private record Reservation(int bytes, CompletableFuture<Void> granted) {}
 
@@ -74,9 +75,27 @@ final class ChunkBuffer {
         return usedBytes.get();
     }
 
-    /** Whether bytes that nobody waits for yet would leave half the memory to readers that do wait. */
-    boolean hasRoomToReadAhead(long bytes) {
-        return waiting.isEmpty() && usedBytes() - passedBytes + bytes <= capacity / 2;
+    /**
+     * Whether bytes that nobody waits for yet would leave half the memory to readers that do wait.
+     *
+     * @param displacing whether they may take the place of abandoned chunks. Slow readers would only evict each other's.
+     */
+    boolean hasRoomToReadAhead(long bytes, boolean displacing) {
+        long needed = usedBytes() - passedBytes - (displacing ? abandonedBytes() : 0);
+        return waiting.isEmpty() && needed + bytes <= capacity / 2;
+    }
+
+    /** Without the chunks that are passed. */
+    private long abandonedBytes() {
+        long now = clock.nanoTime();
+        long bytes = 0;
+        for (Map.Entry<Chunk, Long> used : usedNanos.entrySet()) {
+            if (now - used.getValue() < ABANDONED_NANOS) {
+                break;
+            }
+            bytes += passed.contains(used.getKey()) ? 0 : used.getKey().bytes();
+        }
+        return bytes;
     }
 
     /** Completes when there is memory for a chunk, in the order of the calls. Then call {@link #put} or {@link #cancel}. */
@@ -92,9 +111,10 @@ final class ChunkBuffer {
         grant();
     }
 
-    void put(Chunk chunk, Entry entry) {
-        entries.put(chunk, entry);
-        usedNanos.put(chunk, clock.nanoTime());
+    void put(Chunk chunk, ByteBuffer bytes, int readAhead) {
+        long now = clock.nanoTime();
+        entries.put(chunk, new Entry(bytes, readAhead, now));
+        usedNanos.put(chunk, now);
         scheduleTick();
     }
 

@@ -4,9 +4,9 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
+import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs calls to the store on the reader threads. Readers that want the same thing share one download, which fails for them at the
- * timeout. It is not repeated while its call still runs, nor for a moment after it has failed. Thread-safe.
+ * timeout. It is not repeated while its call still runs, nor for a moment after it has failed. Thread-safe, except where a
+ * method says otherwise.
  */
 final class Downloads {
     private static final Logger LOG = LoggerFactory.getLogger(Downloads.class);
@@ -39,13 +40,21 @@ final class Downloads {
 
     private final Map<Object, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
     private final Executor threads;
+    private final Connections connections;
     private final EventLoop loop;
     private final long timeoutMs;
     private final RemoteReadMetrics metrics;
     private final LogThrottle logThrottle;
 
-    Downloads(Executor threads, EventLoop loop, long timeoutMs, RemoteReadMetrics metrics, LogThrottle logThrottle) {
+    Downloads(
+            Executor threads,
+            Connections connections,
+            EventLoop loop,
+            long timeoutMs,
+            RemoteReadMetrics metrics,
+            LogThrottle logThrottle) {
         this.threads = threads;
+        this.connections = connections;
         this.loop = loop;
         this.timeoutMs = timeoutMs;
         this.metrics = metrics;
@@ -54,6 +63,16 @@ final class Downloads {
 
     int pending() {
         return pending.size();
+    }
+
+    /** Whether a download that nobody waits for yet would start at once, and leave a connection to others. On the loop. */
+    boolean hasSpareConnection() {
+        return connections.hasSpare() && pending.size() < MAX_PENDING;
+    }
+
+    /** The number of a partition's downloads that have had their turn and not ended. On the loop. */
+    int running(Origin partition) {
+        return connections.taken(partition);
     }
 
     boolean isPending(Object key) {
@@ -66,7 +85,7 @@ final class Downloads {
      * @param work runs on the loop, and completes there
      * @return completes on the loop; has already failed if the last attempt has just done so
      */
-    CompletableFuture<Void> start(Object key, Function<Caller, CompletableFuture<?>> work) {
+    CompletableFuture<Void> start(Origin partition, Object key, Function<Caller, CompletableFuture<?>> work) {
         if (pending.size() >= MAX_PENDING && !pending.containsKey(key)) {
             return CompletableFuture.failedFuture(unavailable(MAX_PENDING + " downloads are pending"));
         }
@@ -75,38 +94,32 @@ final class Downloads {
         if (earlier != null) {
             return earlier;
         } else if (loop.inEventLoop()) {
-            run(List.of(key), work, done);
+            run(partition, key, work, done);
         } else {
-            loop.execute(() -> run(List.of(key), work, done));
+            loop.execute(() -> run(partition, key, work, done));
         }
         return done;
     }
 
-    /** Starts one download for several keys, of which nobody waits for any yet. On the loop. */
-    void startAll(List<?> keys, Function<Caller, CompletableFuture<?>> work) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        // A reader on another thread may take a key at any time, and then downloads that part itself.
-        List<?> taken = keys.stream()
-                .filter(key -> pending.putIfAbsent(key, done) == null)
-                .toList();
-        if (taken.size() == keys.size()) {
-            run(keys, work, done);
-        } else {
-            taken.forEach(pending::remove);
-            done.complete(null);
-        }
-    }
-
-    private void run(List<?> keys, Function<Caller, CompletableFuture<?>> work, CompletableFuture<Void> done) {
-        EventLoop.Timer timeout =
-                loop.schedule(() -> fail(done, unavailable("No answer within " + timeoutMs + " ms")), timeoutMs);
-        var unused = work.apply(new Calls(done)).whenComplete((result, failure) -> {
+    private void run(
+            Origin partition, Object key, Function<Caller, CompletableFuture<?>> work, CompletableFuture<Void> done) {
+        CompletableFuture<Void> turn = connections.take(partition);
+        EventLoop.Timer timeout = loop.schedule(
+                () -> {
+                    fail(done, unavailable("No answer within " + timeoutMs + " ms"));
+                    connections.cancel(partition, turn);
+                },
+                timeoutMs);
+        var unused = turn.thenCompose(taken -> work.apply(new Calls(done))).whenComplete((result, failure) -> {
             timeout.cancel();
+            if (!turn.isCancelled()) {
+                connections.release(partition);
+            }
             if (failure == null) {
-                keys.forEach(pending::remove);
+                pending.remove(key);
                 done.complete(null);
             } else {
-                loop.schedule(() -> keys.forEach(pending::remove), RETRY_MS);
+                loop.schedule(() -> pending.remove(key), RETRY_MS);
                 fail(
                         done,
                         failure instanceof CompletionException && failure.getCause() != null

@@ -23,7 +23,8 @@ public final class RemoteReads {
     /** Large enough that a request costs little beside its bytes. */
     private static final int MAX_CHUNK_BYTES = 2 << 20;
 
-    private static final int MIN_CHUNKS_IN_BUFFER = 16;
+    /** Read-ahead gets half of them, which should keep its connections busy. */
+    private static final int MIN_CHUNKS_IN_BUFFER = 32;
 
     private static final long INDEX_CACHE_BYTES = 16 << 20;
 
@@ -34,6 +35,7 @@ public final class RemoteReads {
     private final ChunkBuffer buffer;
     private final Downloads downloads;
     private final ChunkLoader loader;
+    private final ReadAhead readAhead;
     private final RemoteTimeSearch search;
     private final int chunkBytes;
 
@@ -50,11 +52,13 @@ public final class RemoteReads {
         this.buffer = new ChunkBuffer(bufferBytes, loop, environment.clock());
         this.downloads = new Downloads(
                 scheduler.pool("remote-read", threads),
+                new Connections(threads, loop),
                 loop,
                 config.get(RemoteStorageProperties.READ_TIMEOUT_MS),
                 metrics,
                 new LogThrottle(environment.clock()));
-        this.loader = new ChunkLoader(reader, indexes, buffer, downloads, chunkBytes, metrics.downloadedBytes());
+        this.loader = new ChunkLoader(reader, indexes, buffer, downloads, metrics.downloadedBytes());
+        this.readAhead = new ReadAhead(loader, indexes, buffer, downloads, environment.clock(), chunkBytes, threads);
         this.search = new RemoteTimeSearch(reader, indexes, metrics.downloadedBytes());
         metrics.pending().follow(downloads::pending);
         metrics.bufferBytes().follow(buffer::usedBytes);
@@ -97,13 +101,13 @@ public final class RemoteReads {
                 boolean passed = selection.nextOffset() >= Math.min(chunk.endOffset(), range.toOffset());
                 loop.execute(() -> {
                     buffer.used(chunk, passed);
-                    loader.readAhead(
-                            new RemoteRange(range.manifest(), chunk.endOffset(), range.toOffset()), entry.readAhead());
+                    readAhead.after(
+                            entry, passed, new RemoteRange(range.manifest(), chunk.endOffset(), range.toOffset()));
                 });
             } else if (selection.nextOffset() > range.fromOffset()) {
                 break;
             } else {
-                CompletableFuture<Void> download = chunk == null ? loader.loadIndex(object) : loader.load(chunk);
+                CompletableFuture<Void> download = chunk == null ? loader.loadIndex(object) : loader.load(chunk, 1);
                 return download.isCompletedExceptionally()
                         ? new ReadResult.StoreUnavailable()
                         : new ReadResult.Downloading(download);
@@ -116,14 +120,14 @@ public final class RemoteReads {
     /** Finds the range's first record with this timestamp or a later one. Completes on any thread; fails if the store does. */
     public CompletableFuture<RecordPosition> findByTimestamp(RemoteRange range, long timestamp) {
         return needsStore(range, timestamp)
-                ? search(() -> search.first(range, timestamp))
+                ? search(range, () -> search.first(range, timestamp))
                 : CompletableFuture.completedFuture(RecordPosition.NONE);
     }
 
     /** Finds the first record with the largest timestamp, among the range and a local one. Completes like {@link #findByTimestamp}. */
     public CompletableFuture<RecordPosition> findMaxTimestamp(RemoteRange range, RecordPosition local) {
         return needsStore(range, local.timestamp())
-                ? search(() -> search.max(range, local))
+                ? search(range, () -> search.max(range, local))
                 : CompletableFuture.completedFuture(local);
     }
 
@@ -132,10 +136,11 @@ public final class RemoteReads {
         return range.objects().stream().anyMatch(object -> object.maxTimestamp() >= timestamp);
     }
 
-    private CompletableFuture<RecordPosition> search(Downloads.Call<RecordPosition> call) {
+    private CompletableFuture<RecordPosition> search(RemoteRange range, Downloads.Call<RecordPosition> call) {
         CompletableFuture<RecordPosition> found = new CompletableFuture<>();
         return downloads
-                .start(found, store -> store.call(call).thenAccept(found::complete))
+                .start(range.objects().get(0).origin(), found, store -> store.call(call)
+                        .thenAccept(found::complete))
                 .thenCompose(done -> found);
     }
 }

@@ -27,27 +27,34 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Read-ahead, shared downloads and the memory limit. Each batch has one record of 1 KB and is a chunk of its own. */
+/** Read-ahead, shared downloads and the limits on memory and connections. Each batch has one record and is a chunk of its own. */
 class RemoteReadsTest {
     private static final int BUFFER_BYTES = 16 << 10;
+    private static final int BLOCK_BYTES = 256 << 10;
+    private static final int BUFFER_OF_32_CHUNKS = 32 * BLOCK_BYTES;
+    private static final int THREADS = 10;
     private static final int TERM = 1;
 
     private final TestLoop loop = new TestLoop();
     private final TestStore store = new TestStore(loop);
     private final Metrics metrics = new Metrics();
-    private final RemoteReads reads = store.reads(BUFFER_BYTES, metrics);
+    private RemoteReads reads = store.reads(BUFFER_BYTES, metrics);
     private final List<RemoteObject> objects = new ArrayList<>();
     private Origin origin = new Origin("cluster", new UUID(1, 2), 0);
     private long endOffset;
 
     private void addObject(int batches, boolean empty) throws IOException {
+        addObject(batches, empty, 1_024, 8 << 10);
+    }
+
+    private void addObject(int batches, boolean empty, int recordBytes, int maxBytes) throws IOException {
         long base = endOffset;
         ByteBuf segment = Unpooled.buffer();
         for (; endOffset < base + batches; endOffset++) {
             if (empty) {
                 EmptyBatch.write(segment, endOffset, endOffset + 1, TERM);
             } else {
-                ByteBuf bytes = Batches.of("v".repeat(1_024));
+                ByteBuf bytes = Batches.of("v".repeat(recordBytes));
                 RecordBatch batch = new RecordBatch().wrap(bytes, 0);
                 batch.setBaseOffset(endOffset);
                 batch.setPartitionLeaderEpoch(TERM);
@@ -65,7 +72,7 @@ class RemoteReadsTest {
                 0,
                 base,
                 endOffset,
-                8 << 10,
+                maxBytes,
                 List.of(new EpochStart(TERM, 0)),
                 (from, to) -> List.of());
         PreparedObject object = ObjectWriter.prepare(disk, List.of(range), plan).orElseThrow();
@@ -105,11 +112,10 @@ class RemoteReadsTest {
         assertThat(waits).as("for the first index and the first chunk").isEqualTo(2);
         assertThat(RemoteReadMetrics.in(metrics).downloadedBytes().value())
                 .isEqualTo(objects.stream().mapToLong(RemoteObject::size).sum());
-        assertThat(store.gets).as("most requests get several of the 100 chunks").isLessThan(20 + 50);
     }
 
     @Test
-    void oneReadDownloadsOnlyOneChunkAheadAndAllReadersShareIt() throws IOException {
+    void oneReadDownloadsLittleAheadAndAllReadersShareIt() throws IOException {
         addObjects(2);
         for (int round = 0; round < 3; round++) {
             for (int reader = 0; reader < 10; reader++) {
@@ -117,7 +123,7 @@ class RemoteReadsTest {
             }
             loop.run();
         }
-        assertThat(store.gets).as("the index and two chunks").isEqualTo(3);
+        assertThat(store.gets).as("the index, the chunk and four more").isEqualTo(6);
     }
 
     @Test
@@ -155,6 +161,116 @@ class RemoteReadsTest {
         assertThat(advance(24)).isEqualTo(24);
         loop.advance(2_500);
         assertThat(advance(24)).isEqualTo(25);
+    }
+
+    /** Adds a partition of one object with 100 chunks, and returns its first offset. */
+    private long addPartition() throws IOException {
+        long base = endOffset;
+        origin = new Origin("cluster", new UUID(1, 2), objects.size());
+        addObject(100, false, BLOCK_BYTES, 64 << 20);
+        return base;
+    }
+
+    /** Reads the first chunks of a partition at once, so that its window is full size. Returns the next offset. */
+    private long readQuickly(long base) {
+        long offset = base;
+        for (int round = 0; round < 4; round++, loop.run()) {
+            offset = advance(offset);
+        }
+        assertThat(offset).isEqualTo(base + 2);
+        return offset;
+    }
+
+    /** Lets the store hang, and reads what is in memory. Returns the offset at which the reader waits. */
+    private long readUntilItWaits(long from) {
+        store.hang(true);
+        long offset = from;
+        for (long next = advance(offset); next != offset; next = advance(offset)) {
+            offset = next;
+            loop.run();
+        }
+        loop.run();
+        return offset;
+    }
+
+    @Test
+    void aFastReaderUsesAllConnectionsButOneAndGetsEachChunkAsItArrives() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        long offset = readUntilItWaits(readQuickly(addPartition()));
+        for (int chunk = 0; chunk < 20; chunk++, offset++) {
+            assertThat(store.hanging()).isEqualTo(THREADS - 1);
+            assertThat(advance(offset)).isEqualTo(offset);
+            store.finish(0);
+            assertThat(advance(offset)).isEqualTo(offset + 1);
+            loop.run();
+        }
+    }
+
+    @Test
+    void aPartitionWhoseDownloadsHangLeavesAConnectionToOthers() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        long stuck = addPartition();
+        long other = addPartition();
+        readUntilItWaits(readQuickly(stuck));
+        for (long reader = 50; reader < 100; reader++) {
+            advance(reader);
+        }
+        loop.run();
+        assertThat(store.hanging()).isEqualTo(THREADS - 1);
+
+        for (int round = 0; round < 2; round++) {
+            advance(other);
+            loop.run();
+            store.finish(THREADS - 1);
+        }
+        assertThat(advance(other)).isEqualTo(other + 1);
+
+        loop.advance(12_000);
+        assertThat(store.hanging()).as("after the timeout").isEqualTo(THREADS - 1);
+        store.hang(false);
+        loop.advance(2_000);
+        advance(99);
+        loop.run();
+        assertThat(advance(99)).isEqualTo(100);
+    }
+
+    @Test
+    void aReaderThatStopsDoesNotKeepOthersFromReadingAhead() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        long stopped = addPartition();
+        long other = addPartition();
+        readQuickly(stopped);
+        loop.advance(2_500);
+        readUntilItWaits(readQuickly(other));
+        assertThat(store.hanging()).isEqualTo(THREADS - 1);
+    }
+
+    @Test
+    void aSlowReadersWindowShrinksToOneChunk() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        long offset = readQuickly(addPartition());
+        for (; offset < 50; offset++, loop.run()) {
+            loop.advance(1_500);
+            assertThat(advance(offset)).isEqualTo(offset + 1);
+        }
+        assertThat(store.gets)
+                .as("the index, 50 chunks, the one that did not fit, and one more")
+                .isEqualTo(53);
+    }
+
+    @Test
+    void twoFastReadersShareTheConnections() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        long first = addPartition();
+        long second = addPartition();
+        long[] offsets = {readUntilItWaits(readQuickly(first)), second};
+        long lead = offsets[0] - first;
+        for (int call = 0; call < 80; call++) {
+            store.finish(0);
+            Arrays.setAll(offsets, reader -> readUntilItWaits(offsets[reader]));
+        }
+        assertThat(offsets[0] - first - lead).isBetween(25L, 55L);
+        assertThat(offsets[1] - second).isBetween(25L, 55L);
     }
 
     @Test

@@ -72,6 +72,17 @@ public final class TestStore implements ObjectStore {
         }
     }
 
+    /** The number of calls that hang. */
+    int hanging() {
+        return hanging.size();
+    }
+
+    /** Lets one of the calls that hang end; 0 is the oldest. */
+    void finish(int call) {
+        loop.execute(hanging.remove(call));
+        loop.run();
+    }
+
     /** Flips a bit of an object; a second call restores it. */
     public void flip(RemoteObject object, long position) throws IOException {
         files.flip(ROOT.resolve(object.key()), position, 1);
