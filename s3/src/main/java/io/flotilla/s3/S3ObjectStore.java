@@ -7,45 +7,41 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
-import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The objects under one prefix of a bucket. */
 final class S3ObjectStore implements ObjectStore {
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
-    private final S3Client client;
+    private final LazyClient client;
+    private final S3Provider.Settings settings;
     private final String bucket;
     private final String root;
-    private final boolean checksums;
     private final long partBytes;
+    private final Deletion deletion;
 
-    S3ObjectStore(S3Client client, S3Provider.Settings settings, long partBytes) {
+    S3ObjectStore(LazyClient client, S3Provider.Settings settings, long partBytes) {
         this.client = client;
+        this.settings = settings;
         this.bucket = settings.bucket().name();
         this.root = settings.bucket().prefix();
-        this.checksums = settings.checksums();
         this.partBytes = partBytes;
+        this.deletion = new Deletion(bucket);
     }
 
     /** Lists one key. Unlike the answer to a HEAD request, the answer to this says what is wrong. */
     void probe() throws ObjectStoreException {
         try {
-            client.listObjectsV2(request -> request.bucket(bucket)
-                    .prefix(root)
-                    .maxKeys(1)
-                    .overrideConfiguration(call -> call.apiCallTimeout(PROBE_TIMEOUT)));
+            client.get()
+                    .listObjectsV2(
+                            request -> request.bucket(bucket).prefix(root).maxKeys(1));
         } catch (SdkException | UncheckedIOException e) {
             throw S3Errors.translate("list objects", bucket, e);
         }
@@ -54,7 +50,7 @@ final class S3ObjectStore implements ObjectStore {
     @Override
     public void put(String key, Content content) throws ObjectStoreException {
         try (ContentParts parts = new ContentParts(content)) {
-            new Upload(client, bucket, root + key, checksums).send(parts, partBytes);
+            new Upload(client.get(), settings, root + key).send(parts, partBytes);
         } catch (SdkException | UncheckedIOException e) {
             throw S3Errors.translate("write " + key, bucket, e);
         }
@@ -64,9 +60,11 @@ final class S3ObjectStore implements ObjectStore {
     public ByteBuffer get(String key, long position, int length) throws ObjectStoreException {
         String range = "bytes=" + position + "-" + (position + Math.max(1, length) - 1);
         try {
-            return client.getObject(
-                    request -> request.bucket(bucket).key(root + key).range(range), (response, body) -> {
+            return client.get()
+                    .getObject(request -> request.bucket(bucket).key(root + key).range(range), (response, body) -> {
                         if (position > 0 && response.contentRange() == null) {
+                            // Else the client would read the whole object, to keep the connection.
+                            body.abort();
                             throw SdkClientException.create("The store ignores the Range header");
                         }
                         long sent = Objects.requireNonNullElse(response.contentLength(), (long) length);
@@ -102,7 +100,7 @@ final class S3ObjectStore implements ObjectStore {
                 .build();
         try {
             // S3 may send an empty page before more keys.
-            for (ListObjectsV2Response page : client.listObjectsV2Paginator(request)) {
+            for (ListObjectsV2Response page : client.get().listObjectsV2Paginator(request)) {
                 List<Listed> objects = page.contents().stream()
                         .map(object -> new Listed(object.key().substring(root.length()), object.size()))
                         .toList();
@@ -121,25 +119,10 @@ final class S3ObjectStore implements ObjectStore {
         if (keys.isEmpty()) {
             return;
         }
-        List<ObjectIdentifier> objects = keys.stream()
-                .map(key -> ObjectIdentifier.builder().key(root + key).build())
-                .toList();
-        List<S3Error> errors;
         try {
-            errors = client.deleteObjects(request -> request.bucket(bucket)
-                            .delete(delete -> delete.objects(objects).quiet(true)))
-                    .errors();
+            deletion.delete(client.get(), keys.stream().map(key -> root + key).toList());
         } catch (SdkException | UncheckedIOException e) {
             throw S3Errors.translate("delete " + keys.size() + " objects", bucket, e);
-        }
-        // The request succeeds even if no key could be deleted.
-        for (S3Error error : errors) {
-            String code = String.valueOf(error.code());
-            if (!code.equals("NoSuchKey")) {
-                throw new ObjectStoreException(
-                        S3Errors.kindOf(code),
-                        "Failed to delete " + error.key() + ": " + error.message() + " (" + code + ")");
-            }
         }
     }
 

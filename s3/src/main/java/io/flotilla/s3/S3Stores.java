@@ -5,15 +5,20 @@ import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.store.S3Provider;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -28,11 +33,13 @@ public final class S3Stores implements S3Provider {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The JDK keeps only five idle connections to a host by default, fewer than the threads that read and upload. */
-    private static final String IDLE_CONNECTIONS = "http.maxConnections";
+    /** The callers' threads limit the connections. A limit here would let downloads that hang stall uploads. */
+    private static final int MAX_CONNECTIONS = 10_000;
 
     private final long partBytes;
+    private final Duration startTimeout;
 
     public S3Stores() {
         this(DEFAULT_PART_BYTES);
@@ -40,16 +47,21 @@ public final class S3Stores implements S3Provider {
 
     /** @param partBytes a larger object is uploaded in parts */
     public S3Stores(long partBytes) {
+        this(partBytes, START_TIMEOUT);
+    }
+
+    /** @param startTimeout how long {@link #open} waits for the store and the credential service */
+    S3Stores(long partBytes, Duration startTimeout) {
         this.partBytes = partBytes;
+        this.startTimeout = startTimeout;
     }
 
     @Override
     public ObjectStore open(Settings settings) throws ObjectStoreException {
-        System.getProperties().putIfAbsent(IDLE_CONNECTIONS, "64");
-        S3ObjectStore store = new S3ObjectStore(client(settings, region(settings), credentials()), settings, partBytes);
+        LazyClient client = new LazyClient(builder(settings), region(settings), Credentials.find());
+        S3ObjectStore store = new S3ObjectStore(client, settings, partBytes);
         try {
-            store.probe();
-            LOG.info("Object store {} is reachable", settings.bucket());
+            probe(store, settings);
         } catch (ObjectStoreException e) {
             if (!e.isRetriable()) {
                 store.close();
@@ -60,14 +72,42 @@ public final class S3Stores implements S3Provider {
         return store;
     }
 
-    private static S3Client client(Settings settings, Region region, DefaultCredentialsProvider credentials) {
+    /** On a thread of its own, because the SDK's timeouts do not end a call to a credential service. */
+    private void probe(S3ObjectStore store, Settings settings) throws ObjectStoreException {
+        FutureTask<Boolean> probe = new FutureTask<>(() -> {
+            store.probe();
+            LOG.info("Object store {} is reachable", settings.bucket());
+            return true;
+        });
+        Thread thread = new Thread(probe, "flotilla-store-probe");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            probe.get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof ObjectStoreException failure
+                    ? failure
+                    : new ObjectStoreException(Kind.REFUSED, "Failed to set up the S3 client: " + e.getCause(), e);
+        } catch (TimeoutException e) {
+            throw new ObjectStoreException(
+                    Kind.UNAVAILABLE,
+                    "The store or the credential service did not answer within " + startTimeout.toMillis() + " ms",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ObjectStoreException(Kind.UNAVAILABLE, "Interrupted", e);
+        }
+    }
+
+    private static S3ClientBuilder builder(Settings settings) {
         S3ClientBuilder builder = S3Client.builder()
-                .region(region)
-                .credentialsProvider(credentials)
-                // Checksums go into headers. Many stores mishandle them in trailers, SeaweedFS only now and then.
-                .serviceConfiguration(
-                        s3 -> s3.pathStyleAccessEnabled(settings.pathStyle()).chunkedEncodingEnabled(false))
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                .serviceConfiguration(s3 -> s3.pathStyleAccessEnabled(settings.pathStyle())
+                        // Checksums go into headers. Many stores mishandle them in trailers, SeaweedFS now and then.
+                        .chunkedEncodingEnabled(false)
+                        // A store that refuses an upload midway resets the connection, and its reason is lost.
+                        .expectContinueThresholdInBytes(0L))
+                .httpClientBuilder(Apache5HttpClient.builder()
+                        .maxConnections(MAX_CONNECTIONS)
                         .connectionTimeout(CONNECT_TIMEOUT)
                         .socketTimeout(SOCKET_TIMEOUT))
                 // Three attempts with exponential backoff and jitter, and longer pauses when the store throttles.
@@ -82,36 +122,35 @@ public final class S3Stores implements S3Provider {
             builder.requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .addPlugin(LegacyMd5Plugin.create());
         }
-        return builder.build();
+        return builder;
     }
 
-    private static Region region(Settings settings) throws ObjectStoreException {
+    private static Supplier<Region> region(Settings settings) throws ObjectStoreException {
+        if (settings.region() == null && settings.endpoint() == null && Credentials.mayAskInstanceMetadata()) {
+            return S3Stores::findRegion;
+        }
+        try {
+            Region region = knownRegion(settings);
+            return () -> region;
+        } catch (SdkException e) {
+            throw new ObjectStoreException(Kind.REFUSED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static Region knownRegion(Settings settings) {
         if (settings.region() != null) {
             return Region.of(settings.region());
         } else if (settings.endpoint() != null) {
             return SdkSystemSetting.AWS_REGION.getStringValue().map(Region::of).orElse(Region.US_EAST_1);
         }
+        return findRegion();
+    }
+
+    private static Region findRegion() {
         try {
             return new DefaultAwsRegionProviderChain().getRegion();
         } catch (SdkException e) {
-            throw new ObjectStoreException(
-                    Kind.REFUSED, "No region found; set remote.storage.s3.region or AWS_REGION", e);
-        }
-    }
-
-    private static DefaultCredentialsProvider credentials() throws ObjectStoreException {
-        DefaultCredentialsProvider credentials =
-                DefaultCredentialsProvider.builder().build();
-        try {
-            credentials.resolveCredentials();
-            return credentials;
-        } catch (SdkException e) {
-            credentials.close();
-            throw new ObjectStoreException(
-                    Kind.REFUSED,
-                    "No credentials found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give this broker a"
-                            + " profile or a role. " + e.getMessage(),
-                    e);
+            throw SdkClientException.create("No region found; set remote.storage.s3.region or AWS_REGION", e);
         }
     }
 }

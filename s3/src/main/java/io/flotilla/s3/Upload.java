@@ -1,5 +1,6 @@
 package io.flotilla.s3;
 
+import io.flotilla.log.remote.store.S3Provider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
 /** Sends one object: in one request, or in parts if it is large. Throws the SDK's exceptions. */
@@ -24,12 +26,20 @@ final class Upload {
     private final String bucket;
     private final String key;
     private final @Nullable ChecksumAlgorithm checksum;
+    private final @Nullable ServerSideEncryption encryption;
+    private final @Nullable String kmsKey;
 
-    Upload(S3Client client, String bucket, String key, boolean checksums) {
+    Upload(S3Client client, S3Provider.Settings settings, String key) {
         this.client = client;
-        this.bucket = bucket;
+        this.bucket = settings.bucket().name();
         this.key = key;
-        this.checksum = checksums ? ChecksumAlgorithm.CRC32 : null;
+        this.checksum = settings.checksums() ? ChecksumAlgorithm.CRC32 : null;
+        this.encryption = switch (settings.encryption()) {
+            case BUCKET_DEFAULT -> null;
+            case SSE_S3 -> ServerSideEncryption.AES256;
+            case SSE_KMS -> ServerSideEncryption.AWS_KMS;
+        };
+        this.kmsKey = settings.kmsKey();
     }
 
     /** The size of each part but the last: as preferred, within S3's limits. */
@@ -45,6 +55,8 @@ final class Upload {
                     request -> request.bucket(bucket)
                             .key(key)
                             .checksumAlgorithm(checksum)
+                            .serverSideEncryption(encryption)
+                            .ssekmsKeyId(kmsKey)
                             .overrideConfiguration(timeFor(length)),
                     content.part(0, length));
         } else {
@@ -53,8 +65,11 @@ final class Upload {
     }
 
     private void sendInParts(ContentParts content, long partBytes) {
-        String id = client.createMultipartUpload(
-                        request -> request.bucket(bucket).key(key).checksumAlgorithm(checksum))
+        String id = client.createMultipartUpload(request -> request.bucket(bucket)
+                        .key(key)
+                        .checksumAlgorithm(checksum)
+                        .serverSideEncryption(encryption)
+                        .ssekmsKeyId(kmsKey))
                 .uploadId();
         try {
             List<CompletedPart> parts = new ArrayList<>();

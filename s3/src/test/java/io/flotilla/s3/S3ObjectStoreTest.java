@@ -12,6 +12,7 @@ import io.flotilla.log.remote.ObjectStore.Content;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.store.S3Provider;
+import io.flotilla.log.remote.store.S3Provider.Encryption;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,11 +29,14 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Answers that a healthy server does not give, from a scripted one on loopback. */
 class S3ObjectStoreTest {
     private static final int PART_BYTES = 5 << 20;
     private static final Answer OK = new Answer(200, "");
+    private static final Answer DELETED = new Answer(204, "");
 
     /** @param missingBytes how much of the announced length the server fails to send */
     private record Answer(int status, String body, int missingBytes) {
@@ -45,6 +49,8 @@ class S3ObjectStoreTest {
 
     private final Queue<Answer> script = new ConcurrentLinkedQueue<>();
     private final List<Request> requests = new CopyOnWriteArrayList<>();
+    private Encryption encryption = Encryption.BUCKET_DEFAULT;
+    private String kmsKey;
     private HttpServer server;
     private ObjectStore store;
 
@@ -56,6 +62,8 @@ class S3ObjectStoreTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.start();
+        System.setProperty(
+                "aws.endpointUrlSts", "http://127.0.0.1:" + server.getAddress().getPort());
         open(true, page(false, ""));
     }
 
@@ -72,7 +80,8 @@ class S3ObjectStoreTest {
         answerWith(toProbe);
         URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
         store = new S3Stores(PART_BYTES)
-                .open(new S3Provider.Settings(new StoreUrl.Bucket("bucket", "root/"), endpoint, null, true, checksums));
+                .open(new S3Provider.Settings(
+                        new StoreUrl.Bucket("bucket", "root/"), endpoint, null, true, checksums, encryption, kmsKey));
         requests.clear();
     }
 
@@ -94,7 +103,11 @@ class S3ObjectStoreTest {
     }
 
     private static Answer error(int status, String code) {
-        return new Answer(status, "<Error><Code>" + code + "</Code><Message>Scripted</Message></Error>");
+        return error(status, code, "Scripted");
+    }
+
+    private static Answer error(int status, String code, String message) {
+        return new Answer(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
     }
 
     private static Answer page(boolean truncated, String content) {
@@ -135,7 +148,7 @@ class S3ObjectStoreTest {
 
     @Test
     void aDownloadThatBreaksOffIsRepeatedAndARefusedOneIsNot() throws IOException {
-        answerWith(new Answer(206, "ab", 2), new Answer(206, "abcd"), error(403, "AccessDenied"));
+        answerWith(new Answer(206, "ab", 2), new Answer(206, "abcd"), error(403, "AccessDenied", "Access Denied"));
         assertThat(UTF_8.decode(store.get("key", 0, 4)).toString()).isEqualTo("abcd");
         assertFails(Kind.REFUSED, "s3:GetObject", () -> store.get("key", 0, 4));
         assertThat(requests).hasSize(3);
@@ -154,6 +167,86 @@ class S3ObjectStoreTest {
         answerWith(new Answer(
                 200, "<DeleteResult><Error><Key>root/b</Key><Code>AccessDenied</Code></Error></DeleteResult>"));
         assertFails(Kind.REFUSED, "root/b", () -> store.delete(List.of("a", "b")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "501,NotImplemented",
+        "400,InvalidArgument",
+        "400,MalformedXML",
+        "405,MethodNotAllowed",
+        "403,AccessDenied"
+    })
+    void aStoreThatRefusesDeleteObjectsGetsSingleDeletes(int status, String code) throws IOException {
+        answerWith(error(status, code), DELETED, error(404, "NoSuchKey"), DELETED);
+        store.delete(List.of("a", "b"));
+        store.delete(List.of("c"));
+        assertThat(requests)
+                .extracting(Request::line)
+                .containsExactly(
+                        "POST /bucket?delete",
+                        "DELETE /bucket/root/a",
+                        "DELETE /bucket/root/b",
+                        "DELETE /bucket/root/c");
+    }
+
+    @Test
+    void aStoreThatRefusesAllDeletesIsAskedForDeleteObjectsAgain() throws IOException {
+        answerWith(error(403, "AccessDenied"), error(403, "AccessDenied"), new Answer(200, "<DeleteResult/>"));
+        assertFails(Kind.REFUSED, "Scripted", () -> store.delete(List.of("a")));
+        store.delete(List.of("a"));
+        assertThat(requests.get(2).line()).startsWith("POST");
+    }
+
+    @Test
+    void aBare404CountsAsDeletedOnlyIfAListingAgrees() throws IOException {
+        Answer bare = new Answer(404, "");
+        answerWith(bare, bare, bare);
+        assertFails(Kind.REFUSED, "HTTP 404", () -> store.delete(List.of("a")));
+        answerWith(bare, bare, page(false, "<Contents><Key>root/a</Key></Contents>"));
+        assertFails(Kind.REFUSED, "HTTP 404", () -> store.delete(List.of("a")));
+        answerWith(bare, bare, page(false, ""));
+        store.delete(List.of("a"));
+    }
+
+    @Test
+    void everyRefusalKeepsTheStoresReason() {
+        String reason = "User: broker is not authorized to perform: kms:Decrypt";
+        List<ThrowingCallable> calls = List.of(
+                () -> store.put("key", Content.of(new byte[2 << 20])),
+                () -> store.get("key", 0, 1),
+                () -> store.list("", ""));
+        for (ThrowingCallable call : calls) {
+            answerWith(error(403, "AccessDenied", reason));
+            assertThatThrownBy(call).hasMessageContaining(reason).hasMessageNotContaining("s3:GetObject");
+        }
+        answerWith(error(404, "NoSuchBucket", "It has moved"));
+        assertFails(Kind.REFUSED, "does not exist; the store says: It has moved", () -> store.list("", ""));
+    }
+
+    @Test
+    void aProxysRefusalIsKeptAsOneShortLine() {
+        answerWith(new Answer(403, "<html><h1>Blocked</h1>\r\nby policy<br>" + "x".repeat(5_000)));
+        assertThatThrownBy(() -> store.get("key", 0, 1))
+                .hasMessageContaining("Blocked by policy")
+                .message()
+                .hasSizeLessThan(1_100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BUCKET_DEFAULT,,", "SSE_S3,AES256,", "SSE_KMS,aws:kms,", "SSE_KMS,aws:kms,alias/logs"})
+    void uploadsAskForTheEncryption(Encryption chosen, String header, String key) throws IOException {
+        encryption = chosen;
+        kmsKey = key;
+        open(true, page(false, ""), OK, error(403, "AccessDenied"));
+        store.put("small", Content.of(new byte[1]));
+        assertFails(Kind.REFUSED, "Scripted", () -> store.put("large", Content.of(new byte[PART_BYTES + 1])));
+        assertThat(requests.get(1).line()).endsWith("?uploads");
+        assertThat(requests).extracting(Request::headers).allSatisfy(headers -> {
+            assertThat(headers.getFirst("x-amz-server-side-encryption")).isEqualTo(header);
+            assertThat(headers.getFirst("x-amz-server-side-encryption-aws-kms-key-id"))
+                    .isEqualTo(key);
+        });
     }
 
     @Test

@@ -68,6 +68,8 @@ final class TypingMistakes {
         return mistakes.stream()
                 .filter(mistake -> mistake.isIn(entry))
                 .findFirst()
-                .map(mistake -> "'" + entry.typed().strip() + "': " + mistake.cause());
+                .map(mistake -> RemoteStorageProperties.mayHoldCredentials(entry.name())
+                        ? mistake.cause()
+                        : "'" + entry.typed().strip() + "': " + mistake.cause());
     }
 }

@@ -2,7 +2,9 @@ package io.flotilla.broker.net;
 
 import static io.flotilla.broker.config.RemoteStorageProperties.CHECKSUMS;
 import static io.flotilla.broker.config.RemoteStorageProperties.ENABLE;
+import static io.flotilla.broker.config.RemoteStorageProperties.ENCRYPTION;
 import static io.flotilla.broker.config.RemoteStorageProperties.ENDPOINT;
+import static io.flotilla.broker.config.RemoteStorageProperties.KMS_KEY;
 import static io.flotilla.broker.config.RemoteStorageProperties.PATH_STYLE;
 import static io.flotilla.broker.config.RemoteStorageProperties.REGION;
 import static io.flotilla.broker.config.RemoteStorageProperties.URL;
@@ -28,7 +30,7 @@ public final class ObjectStores {
     private ObjectStores() {}
 
     /**
-     * Opens the store and tries it, which blocks for a few seconds at most. The caller closes it.
+     * Opens the store and tries it, which blocks for ten seconds at most. The caller closes it.
      *
      * @throws ObjectStoreException if the properties or credentials are wrong; the message says which
      */
@@ -49,12 +51,23 @@ public final class ObjectStores {
     }
 
     private static ObjectStore openBucket(StoreUrl.Bucket bucket, BrokerConfig config) throws ObjectStoreException {
+        if (config.get(KMS_KEY) != null && config.get(ENCRYPTION) != S3Provider.Encryption.SSE_KMS) {
+            throw new ObjectStoreException(
+                    Kind.REFUSED,
+                    KMS_KEY.name() + " needs " + ENCRYPTION.name() + "=sse-kms; set that, or remove the key");
+        }
         S3Provider provider = ServiceLoader.load(S3Provider.class)
                 .findFirst()
                 .orElseThrow(() -> new ObjectStoreException(Kind.REFUSED, "Module s3 is not on the class path"));
         URI endpoint = config.get(ENDPOINT);
         boolean pathStyle = Objects.requireNonNullElse(config.get(PATH_STYLE), endpoint != null);
-        return provider.open(
-                new S3Provider.Settings(bucket, endpoint, config.get(REGION), pathStyle, config.get(CHECKSUMS)));
+        return provider.open(new S3Provider.Settings(
+                bucket,
+                endpoint,
+                config.get(REGION),
+                pathStyle,
+                config.get(CHECKSUMS),
+                config.get(ENCRYPTION),
+                config.get(KMS_KEY)));
     }
 }

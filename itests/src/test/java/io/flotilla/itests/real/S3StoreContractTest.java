@@ -45,7 +45,8 @@ final class S3StoreContractTest extends ObjectStoreContract {
         System.setProperty("aws.accessKeyId", accessKey);
         System.setProperty("aws.secretAccessKey", secretKey);
         return new S3Stores(SMALLEST_PART_BYTES)
-                .open(new S3Provider.Settings(bucket, server.endpoint(), null, true, checksums));
+                .open(new S3Provider.Settings(
+                        bucket, server.endpoint(), null, true, checksums, S3Provider.Encryption.BUCKET_DEFAULT, null));
     }
 
     @Test

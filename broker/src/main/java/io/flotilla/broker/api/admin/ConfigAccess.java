@@ -3,6 +3,7 @@ package io.flotilla.broker.api.admin;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.GroupKeys;
 import io.flotilla.broker.config.Property;
+import io.flotilla.broker.config.RemoteStorageProperties;
 import io.flotilla.broker.config.TopicProperties;
 import io.flotilla.broker.config.ValueType;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -52,7 +53,9 @@ final class ConfigAccess {
         boolean harmless = configType == ConfigResource.BROKER_LOGGER
                 || (configType == ConfigResource.TOPIC && TopicProperties.all().containsKey(name))
                 || (configType == ConfigResource.GROUP && GroupKeys.all().containsKey(name))
-                || (broker != null && broker.type() != ValueType.PASSWORD);
+                || (broker != null
+                        && broker.type() != ValueType.PASSWORD
+                        && !RemoteStorageProperties.mayHoldCredentials(name));
         return value == null ? name : name + "=" + (harmless ? value : "[hidden]");
     }
 }

@@ -35,7 +35,7 @@ public sealed interface StoreUrl {
     /**
      * Reads a URL.
      *
-     * @throws IllegalArgumentException saying what is allowed
+     * @throws IllegalArgumentException saying what is allowed, without the text, which may hold credentials
      */
     static StoreUrl parse(String text) {
         Matcher bucket = Bucket.FORM.matcher(text);
@@ -44,11 +44,15 @@ public sealed interface StoreUrl {
         } else if (bucket.matches()) {
             String path = bucket.group(2);
             return new Bucket(bucket.group(1), path.isEmpty() ? "" : path.substring(1) + "/");
+        } else if (text.contains("@") || text.contains("?")) {
+            throw new IllegalArgumentException(
+                    "must be " + FORMS + ", without a user, password or query; S3 credentials"
+                            + " come from where AWS's SDK looks, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
         } else if (text.startsWith("s3://")) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not allowed; a bucket name has 3 to 63 lowercase"
+                    "must be s3://BUCKET/PREFIX; a bucket name has 3 to 63 lowercase"
                             + " letters, digits, dots and hyphens, and a prefix has letters, digits and . _ - = between slashes");
         }
-        throw new IllegalArgumentException("'" + text + "' is not allowed; must be " + FORMS);
+        throw new IllegalArgumentException("must be " + FORMS);
     }
 }
