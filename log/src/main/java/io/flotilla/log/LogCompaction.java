@@ -45,6 +45,10 @@ public final class LogCompaction {
     private final List<Runnable> waiting = new ArrayList<>();
     private final TombstoneSchedule tombstones = new TombstoneSchedule();
     private Set<Segment> planned = Set.of();
+
+    /** The planned compaction purges tombstones and markers up to this index at most. */
+    private long plannedPurgeIndex;
+
     private CompletableFuture<Boolean> swapping;
     private long swaps;
     /** The swap has come to the files, or is about to. */
@@ -162,6 +166,8 @@ public final class LogCompaction {
         // The tail would go on serving what compaction removes, and its file positions would be wrong after a swap.
         log.tail().trim(lastIndexOf(end - 1), state.committedIndex(), 0);
         planned = new HashSet<>(state.segments().subList(0, end));
+        plannedPurgeIndex =
+                log.lastIndexBelow(Math.min(offsetEverywhere, state.compaction().cleanedTo()));
         List<CompactionPlan.Source> sources = new ArrayList<>();
         for (int i = 0; i < end; i++) {
             Segment segment = state.segments().get(i);
@@ -226,6 +232,7 @@ public final class LogCompaction {
         }
         swapping = new CompletableFuture<>();
         underWay = false;
+        log.purges().purging(plannedPurgeIndex);
         writer.steps().swap(compacted, () -> underWay = true, remover, () -> swapped(compacted));
         writer.kick();
         return swapping;

@@ -28,6 +28,11 @@ public class LogRules {
         return offsetEverywhere;
     }
 
+    /** A log that ends before the leader's purged tombstones and markers, and may need one, would keep deleted or aborted records. */
+    boolean isStale(long completeIndex, long leaderPurgedIndex) {
+        return completeIndex < leaderPurgedIndex;
+    }
+
     /** Segments below this offset go: a committed entry says that their records are deleted or in the object store. */
     long dropsSegmentsBelow(LogState state) {
         return Math.max(state.logStartOffset(), state.manifest().committed().localStartOffset());

@@ -180,7 +180,7 @@ public abstract class LogView {
         return lastIndexBelow(state.compaction().cleanedTo());
     }
 
-    private long lastIndexBelow(long mark) {
+    long lastIndexBelow(long mark) {
         long offset = Math.min(mark, state.endOffset());
         return offset <= offsetAfter(firstIndex() - 1) ? firstIndex() - 1 : indexOf(offset - 1);
     }

@@ -7,6 +7,7 @@ import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.LogSnapshot;
+import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.read.Tail;
 import io.flotilla.log.segment.LogFlag;
@@ -37,6 +38,7 @@ public final class PartitionLog extends LogView {
     private final LogAppends appends = new LogAppends(this);
     private final DelayedRemovals removals;
     private final PendingSnapshots snapshots;
+    private final LogPurges purges;
     private final AtomicLong commitMark = new AtomicLong();
 
     /** The directory waits to hear of the next change of the commit mark. */
@@ -54,8 +56,11 @@ public final class PartitionLog extends LogView {
     private LogFailure failure;
     private CompletableFuture<Void> closed;
 
-    public PartitionLog(LogId id, LogStore store, LogConfig config, LogState state, Set<LogFlag> flags) {
+    /** @param purgeMarks null if their file is corrupt */
+    public PartitionLog(
+            LogId id, LogStore store, LogConfig config, LogState state, Set<LogFlag> flags, PurgeMarks purgeMarks) {
         super(id, state);
+        this.purges = new LogPurges(this, store, purgeMarks);
         this.flags = flags;
         this.store = store;
         this.config = config;
@@ -172,6 +177,9 @@ public final class PartitionLog extends LogView {
      * @return index of its last record
      */
     public long append(ByteBuf batch, int term, long nowMs) {
+        // A forced recovery can make a partial copy the leader, which then writes entries of its own in place of the
+        // rest.
+        purges.continueFrom(lastIndex(), 0, 0);
         appends.append(batch, term, nowMs);
         appendedSinceTick = true;
         return state().lastIndex();
@@ -260,6 +268,7 @@ public final class PartitionLog extends LogView {
         Snapshot snapshot = Snapshot.decode(bytes);
         replaceState(new LogState(snapshot));
         tail.clear();
+        purges.reset();
         snapshots.replacedAt(snapshot.index());
         disk().truncated(0);
         writer.steps().install(snapshot.index(), bytes, state().active().baseOffset(), store.removals()::add);
@@ -277,6 +286,7 @@ public final class PartitionLog extends LogView {
         }
         removals.tick(nowMs);
         aborts.tick();
+        purges.save();
         reads().tick(nowMs);
         state().active().begunBy(nowMs);
         retention.rollIfOlderThan(config.segmentMs(), nowMs);
@@ -384,6 +394,11 @@ public final class PartitionLog extends LogView {
     /** What there is to compact here, and the way back in for what was compacted. */
     public LogCompaction compaction() {
         return compaction;
+    }
+
+    /** Which tombstones and markers this log lacks, and which it still needs. */
+    public LogPurges purges() {
+        return purges;
     }
 
     /** What lets go of old segments, and of producers that are silent. */

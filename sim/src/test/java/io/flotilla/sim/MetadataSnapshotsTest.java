@@ -7,6 +7,8 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
+import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteTopicsRequest;
@@ -179,14 +181,61 @@ class MetadataSnapshotsTest {
         cluster.runUntil(() -> metadata(1) != null && metadata(1).logStartOffset() > 0);
         isolate(1);
         cluster.run(10_000);
+        assertThat(forceMetadata(1)).contains("snapshot");
+    }
+
+    /** The recovery loses a move from broker 2 to broker 1. A snapshot hides from both that their history has ended. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void brokersThatMissAnUnsafeRecoveryAndASnapshotDeleteNothingAndPresumeNothing(boolean keepRunning)
+            throws IOException {
+        cluster.start(3);
+        assertThat(create("kept", List.of(3))).isEqualTo(ErrorCode.NONE);
+        assertThat(create("moved", List.of(2))).isEqualTo(ErrorCode.NONE);
+        cluster.run(1_000);
+        PartitionId moved = partitionOf("moved");
+        isolate(3);
+        int leader = awaitLeaderOtherThan(3);
+        cluster.run(2_000);
+        var target = new AlterPartitionReassignmentsRequest.Partition(0, List.of(1));
+        var move = AlterPartitionReassignmentsRequest.builder()
+                .timeoutMs(5_000)
+                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic("moved", List.of(target))))
+                .build();
+        cluster.await(cluster.call(leader, move, 0, AlterPartitionReassignmentsResponse.class, answer -> true));
+        cluster.runUntil(() -> cluster.broker(2).broker().replicas().get(moved) == null);
+        cluster.run(2_000);
+        if (!keepRunning) {
+            cluster.broker(1).kill();
+            cluster.broker(2).kill();
+        }
+        cluster.run(10_000);
+        assertThat(forceMetadata(3)).isNull();
+        changeUntilDropped();
+
+        cluster.network.unblockAll();
+        cluster.broker(1).start();
+        cluster.broker(2).start();
+        cluster.runUntil(() -> IntStream.of(1, 2)
+                .allMatch(id -> cluster.image(id).offset() == cluster.image(3).offset()));
+        cluster.run(5_000);
+        assertThat(cluster.broker(1).disk().files().list(DATA))
+                .as("the only copy")
+                .anyMatch(name -> name.startsWith("moved-0") && name.endsWith("-stray"));
+        assertThat(cluster.broker(2).broker().replicas().get(moved).isLeading())
+                .as("an empty replica leads")
+                .isFalse();
+    }
+
+    /** Returns why a broker refuses to continue the metadata alone, or null. */
+    private String forceMetadata(int broker) {
         ForceReplicaRequest force = ForceReplicaRequest.builder()
                 .topicId(PartitionId.METADATA.topicId())
-                .term(metadata(1).term())
-                .lastIndex(metadata(1).group().core().lastIndex())
+                .term(metadata(broker).term())
+                .lastIndex(metadata(broker).group().core().lastIndex())
                 .build();
-        assertThat(cluster.await(
-                        cluster.call(1, force, 0, ForceReplicaResponse.class, ForceReplicaResponse::errorMessage)))
-                .contains("snapshot");
+        return cluster.await(
+                cluster.call(broker, force, 0, ForceReplicaResponse.class, ForceReplicaResponse::errorMessage));
     }
 
     private void start() {
@@ -285,12 +334,16 @@ class MetadataSnapshotsTest {
     }
 
     private ErrorCode create(String topic, CreateTopicsRequest.Config... configs) {
+        return create(topic, List.of(2, 3, 1), configs);
+    }
+
+    private ErrorCode create(String topic, List<Integer> replicas, CreateTopicsRequest.Config... configs) {
         CreateTopicsRequest request = CreateTopicsRequest.builder()
                 .topics(List.of(CreateTopicsRequest.Topic.builder()
                         .name(topic)
                         .numPartitions(-1)
                         .replicationFactor((short) -1)
-                        .assignments(List.of(new CreateTopicsRequest.Assignment(0, List.of(2, 3, 1))))
+                        .assignments(List.of(new CreateTopicsRequest.Assignment(0, replicas)))
                         .configs(List.of(configs))
                         .build()))
                 .timeoutMs(5_000)

@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
 public final class FoundLogs {
     private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
 
+    /** Why a log that the metadata assigns elsewhere is set aside, and not deleted. */
+    static final String MAY_HAVE_MOVED_HERE =
+            "the cluster metadata assigns its partition to other brokers, but may have lost entries";
+
     private final int nodeId;
     private final LogDirectories directories;
     private final MetadataImage image;
@@ -135,10 +139,7 @@ public final class FoundLogs {
                 continue;
             } else if (mayHaveKnownMore) {
                 // It may have moved here, and the others have deleted theirs, in records that the cluster has lost.
-                setAside(
-                        directory,
-                        found,
-                        "the cluster metadata assigns its partition to other brokers, but may have lost entries");
+                setAside(directory, found, MAY_HAVE_MOVED_HERE);
             } else {
                 deleteIfThereIsRoom(directory, found, "its partition is assigned to other brokers");
             }

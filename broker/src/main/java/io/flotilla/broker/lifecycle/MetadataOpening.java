@@ -1,6 +1,7 @@
 package io.flotilla.broker.lifecycle;
 
 import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import java.util.Collection;
@@ -27,6 +28,7 @@ final class MetadataOpening {
     private long foundIndex;
 
     private int foundTerm;
+    private MetadataHistory history;
 
     MetadataOpening(int nodeId, LogDirectories directories, Obstacles obstacles) {
         this.nodeId = nodeId;
@@ -45,6 +47,11 @@ final class MetadataOpening {
      */
     boolean mayHaveKnownMore() {
         return isNew || replica != null && replica.group().core().termAt(foundIndex) != foundTerm;
+    }
+
+    /** See {@link MetadataHistory#advance}. */
+    long advance(MetadataImage image) {
+        return history == null ? -1 : history.advance(image);
     }
 
     /**
@@ -74,6 +81,7 @@ final class MetadataOpening {
 
     private Replica opened(Replica opened) {
         replica = opened;
+        history = new MetadataHistory(opened);
         foundIndex = opened.group().core().lastIndex();
         foundTerm = opened.group().core().termAt(foundIndex);
         // Else somebody had it begin anew, and that did not come to its end.

@@ -163,6 +163,8 @@ public final class Replicas {
 
     /** Carries out a new image: opens what is new, removes what was deleted or moved away, passes on changes. On the loop. */
     public void apply(MetadataImage image) {
+        long doubtfulUntil = metadataOpening.advance(image);
+        deletedUntil = Math.max(deletedUntil, doubtfulUntil);
         for (Map.Entry<PartitionId, Slot> entry : slots.all()) {
             PartitionId id = entry.getKey();
             TopicInfo topic = image.topic(id.topicId());
@@ -175,10 +177,14 @@ public final class Replicas {
             } else if (topic == null || !topic.hasPartition(id.partition())) {
                 // An image that comes from a snapshot can lack a partition without recording its deletion.
                 slots.remove(id);
-                setAside(id, entry.getValue());
+                setAside(id, entry.getValue(), "it is unknown to the cluster's metadata");
             } else if (!topic.assignments().get(id.partition()).isHostedBy(nodeId)) {
                 slots.remove(id);
-                remove(id, entry.getValue(), "its partition is assigned to other brokers");
+                if (doubtfulUntil < 0) {
+                    remove(id, entry.getValue(), "its partition is assigned to other brokers");
+                } else {
+                    setAside(id, entry.getValue(), FoundLogs.MAY_HAVE_MOVED_HERE);
+                }
             } else if (isToBeMadeAnew(entry.getValue(), topic.assignments().get(id.partition()))) {
                 slots.remove(id);
                 leave(id, entry.getValue());
@@ -369,11 +375,11 @@ public final class Replicas {
         });
     }
 
-    private void setAside(PartitionId id, Slot slot) {
+    private void setAside(PartitionId id, Slot slot, String why) {
         slots.vacate(id, slot, Replica::close, () -> {
             LogDirectory holding = directories.holding(slot.logId());
             if (holding != null) {
-                FoundLogs.setAside(holding, slot.logId(), "it is unknown to the cluster's metadata");
+                FoundLogs.setAside(holding, slot.logId(), why);
             }
             obstacles.remove(id);
         });

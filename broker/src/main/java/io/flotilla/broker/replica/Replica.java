@@ -575,7 +575,16 @@ public final class Replica extends ReplicaView {
             reconciler.changed(news);
         }
 
-        /** The others kept no tombstones for this replica while it was no member. The metadata log has none. */
+        @Override
+        public void stale() {
+            beginAnew("it may hold records whose tombstones or transaction markers the leader has purged,"
+                    + " so it is re-replicated");
+        }
+
+        /**
+         * The others kept no tombstones for this replica while it was no member. The metadata log has none. Unlike {@link #stale}, this
+         * also covers purges from before format version 4, which left no marks.
+         */
         @Override
         public boolean keepsLogWhenAddedBack() {
             if (!config.compact() || id.equals(PartitionId.METADATA)) {

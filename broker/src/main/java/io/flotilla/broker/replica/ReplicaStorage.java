@@ -15,6 +15,7 @@ import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.MalformedMessageException;
+import io.flotilla.raft.message.Purged;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RaftEntryBatch;
@@ -126,6 +127,21 @@ public final class ReplicaStorage implements GroupStorage {
     @Override
     public void appendReceived(List<EntryRef> entries, ByteBuf bytes, boolean awaited) {
         log.appendReplicated(bytes, clock.millis(), awaited);
+    }
+
+    @Override
+    public long purgedIndex() {
+        return log.purges().purgedIndex();
+    }
+
+    @Override
+    public long cleanedIndex() {
+        return log.purges().cleanedIndex();
+    }
+
+    @Override
+    public boolean continueFrom(long index, Purged leader) {
+        return log.purges().continueFrom(index, leader.index(), leader.cleanedIndex());
     }
 
     @Override

@@ -2,99 +2,22 @@ package io.flotilla.broker.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;
-import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.Configuration;
-import io.flotilla.testing.NoLeaks;
-import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.wire.record.RecordBatchBuilder;
-import io.flotilla.wire.record.Records;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What was deleted from a compacted partition stays deleted on all replicas, though each compacts for itself. */
-class TombstonesTest {
-    private static final int SEGMENT_BYTES = 16_384;
-    private static final String LARGE = "x".repeat(SEGMENT_BYTES / 3);
-    private static final Path DATA = Path.of("/data");
-    private static final String DELETED = "deleted";
-
-    @Order(1)
-    @RegisterExtension
-    final NoLeaks noLeaks = new NoLeaks();
-
-    @Order(2)
-    @RegisterExtension
-    final TestCluster cluster = new TestCluster(
-            1,
-            Map.of(
-                    "cleanup.policy", "compact",
-                    "segment.bytes", String.valueOf(SEGMENT_BYTES),
-                    "delete.retention.ms", "0"),
-            4);
-
-    private int filled;
-
-    private void put(String key, String value) {
-        try (RecordBatchBuilder builder = new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT)) {
-            builder.append(Batches.TIMESTAMP, key, value);
-            cluster.produce(cluster.awaitLeader(), builder.build());
-        }
-    }
-
-    /** Fills segments with records of keys of their own, and lets the brokers drop them from memory. */
-    private void fill(int segments) {
-        for (int i = 0; i < segments * 3; i++) {
-            put("filler " + filled++, LARGE);
-        }
-        cluster.awaitEqualReplicas();
-        cluster.loop.advance(5_000);
-    }
-
-    private void compact(int broker) {
-        CompletableFuture<Compaction.Outcome> ended = cluster.broker(broker).compact(cluster.replica(broker));
-        cluster.await(ended::isDone);
-        assertThat(ended.join()).isEqualTo(Compaction.Outcome.COMPACTED);
-    }
-
-    /** What a replica says of a key to who reads all of it: the newest value, or null for a tombstone; nothing if it has no record. */
-    private Map<String, String> newest(int broker) {
-        Replica replica = cluster.replica(broker);
-        Map<String, String> values = new TreeMap<>();
-        long next = 0;
-        while (next < replica.highWatermark()) {
-            long offset = next;
-            CompletableFuture<ReadResult> read = new CompletableFuture<>();
-            cluster.loop.execute(() -> replica.read(offset, 1 << 20, true).thenAccept(read::complete));
-            cluster.await(read::isDone);
-            ByteBuf bytes = ((ReadResult.Batches) read.join()).bytes();
-            BatchCursor cursor = new BatchCursor().wrap(bytes);
-            while (cursor.next() == BatchCursor.Step.BATCH) {
-                Records.forEach(cursor.batch(), 1 << 20, record -> values.put(record.keyText(), record.valueText()));
-                next = cursor.batch().nextOffset();
-            }
-            bytes.release();
-        }
-        return values;
-    }
-
+class TombstonesTest extends CompactedTopic {
     /** It has what is deleted from one leader, and goes on with another that has compacted more. */
     @Test
     void whatIsCopiedFromTwoReplicasOfWhichOneHasHardlyCompactedStaysDeleted() {
@@ -179,17 +102,13 @@ class TombstonesTest {
         cluster.await(() -> !cluster.assignment().isPending());
         cluster.awaitEqualReplicas();
         assertThat(newest(away).keySet()).contains("filler 0").doesNotContain(DELETED);
-        assertThat(isCopiedAnew(away)).isTrue();
+        assertThat(isReReplicated(away)).isTrue();
     }
 
     // ---- a log from before its replica forgot its votes: the others may have dropped tombstones that it lacks
 
     private void forgetVotes(int broker) throws IOException {
         cluster.broker(broker).files.flip(DATA.resolve(HardStateJournal.FILE), 8, 3);
-    }
-
-    private boolean isCopiedAnew(int broker) throws IOException {
-        return cluster.broker(broker).files.list(DATA).stream().anyMatch(name -> name.endsWith("-stray"));
     }
 
     @Test
@@ -201,7 +120,7 @@ class TombstonesTest {
         cluster.start(outdated);
         cluster.await(() -> cluster.replica(outdated) != null
                 && !cluster.replica(outdated).group().core().isForgetful());
-        assertThat(isCopiedAnew(outdated)).isTrue();
+        assertThat(isReReplicated(outdated)).isTrue();
         cluster.awaitEqualReplicas();
         assertThat(newest(outdated)).containsEntry(DELETED, "old");
     }
@@ -222,7 +141,7 @@ class TombstonesTest {
         cluster.loop.advance(10_000);
         assertThat(cluster.leader()).isNull();
         for (int broker = 1; broker <= 3; broker++) {
-            assertThat(isCopiedAnew(broker)).isFalse();
+            assertThat(isReReplicated(broker)).isFalse();
         }
         assertThat(cluster.replica(leader).log().logEndOffset()).isEqualTo(1);
     }
@@ -250,7 +169,7 @@ class TombstonesTest {
         cluster.start(follower);
         assertThat(cluster.replica(follower).log().isOutdated()).isTrue();
         cluster.loop.advance(5_000);
-        assertThat(isCopiedAnew(follower)).isFalse();
+        assertThat(isReReplicated(follower)).isFalse();
     }
 
     @Test

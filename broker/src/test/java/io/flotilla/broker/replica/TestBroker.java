@@ -20,6 +20,7 @@ import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Compaction;
 import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.membership.Assignments;
+import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -169,7 +170,8 @@ public final class TestBroker {
                 unusable.add(new LogDirectories.Unusable(path, "broken"));
             } else {
                 UUID directoryId = new UUID((long) starts << Integer.SIZE | id, path.hashCode());
-                opened.add(LogDirectory.open(files, path, new MetaProperties("cluster", id, directoryId), disk));
+                opened.add(LogDirectory.open(
+                        files, path, new MetaProperties("cluster", id, directoryId, Feature.FORMAT.highest()), disk));
             }
         }
         return new LogDirectories(opened, unusable);

@@ -32,6 +32,7 @@ public abstract class TestMetadata {
     private final List<UUID> deletedTopics = new ArrayList<>();
     private final TestImages.Registrations registrations = new TestImages.Registrations();
     private final Set<Integer> everRegistered = new HashSet<>();
+    private final Set<TestBroker> missingImages = new HashSet<>();
     private final int size;
     private long metadataOffset = TOPICS_OFFSET;
     private List<Integer> metadataVoters = List.of();
@@ -80,6 +81,27 @@ public abstract class TestMetadata {
     public void configureTopic(Map<String, String> configs) {
         addTopic(TOPIC, 1, configs);
         tellAll();
+    }
+
+    /** Changes what is set on {@link #TOPIC}, and keeps its assignment. */
+    public void changeSettings(Map<String, String> configs) {
+        TopicInfo topic = topics.get(TOPIC);
+        topics.put(TOPIC, new TopicInfo(TOPIC, topic.id(), topic.assignments(), new TreeMap<>(configs)));
+        tellAll();
+    }
+
+    /** Has a running broker miss changes of the metadata, or skip to the newest image. */
+    public void missImages(int id, boolean missed) {
+        if (missed) {
+            missingImages.add(broker(id));
+        } else if (missingImages.remove(broker(id))) {
+            tellAll();
+        }
+    }
+
+    /** Limits what the running brokers send to learners. */
+    public void throttleLearners(long bytesPerSecond) {
+        runningBrokers().forEach(broker -> broker.shards().limitCopying(bytesPerSecond));
     }
 
     public MetadataImage image() {
@@ -137,7 +159,13 @@ public abstract class TestMetadata {
     }
 
     void tellAll() {
-        runningBrokers().forEach(broker -> broker.apply(image()));
+        following().forEach(broker -> broker.apply(image()));
+    }
+
+    private List<TestBroker> following() {
+        return runningBrokers().stream()
+                .filter(broker -> !missingImages.contains(broker))
+                .toList();
     }
 
     /** The cluster metadata as leaders of partitions deal with it. */
@@ -162,7 +190,7 @@ public abstract class TestMetadata {
             if (!held) {
                 TopicInfo topic = topics.get(TOPIC);
                 topics.put(TOPIC, TestImages.reached(size, topic, 0, assignmentOffset, ids, ++metadataOffset));
-                loop.execute(() -> runningBrokers().forEach(broker -> broker.applySoon(image())));
+                loop.execute(() -> following().forEach(broker -> broker.applySoon(image())));
             }
             return answer();
         }

@@ -20,6 +20,7 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Losses;
+import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.model.RecoveryReport;
 import io.flotilla.log.model.Remains;
 import io.flotilla.log.model.RepairResult;
@@ -27,6 +28,7 @@ import io.flotilla.log.recovery.Recovery;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
+import io.flotilla.log.segment.PurgeMarksFile;
 import io.flotilla.log.segment.SegmentPatch;
 import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.log.write.OpenSegments;
@@ -69,8 +71,8 @@ final class OpenLogs {
     private volatile long recheckMs;
     private final ByteBufAllocator allocator;
     private final LogRules rules;
-    private final PacedRemovals removals;
     private final IntSupplier formatVersion;
+    private final PacedRemovals removals;
     private final Map<String, PartitionLog> open = new ConcurrentSkipListMap<>();
     private final AtomicLong cachedBytes = new AtomicLong();
     private final OpenSegments segments = new OpenSegments();
@@ -251,7 +253,8 @@ final class OpenLogs {
             flags.add(LogFlag.WRITE_CACHING);
         }
         createFiles(request.id(), request.files(), empty, flags, journal);
-        return opened(request, journal, new LogState(empty), flags, new RecoveryReport(true, 0, 0, ""));
+        return opened(
+                request, journal, new LogState(empty), flags, PurgeMarks.NONE, new RecoveryReport(true, 0, 0, ""));
     }
 
     /** Creates the files of a log that consists of a snapshot. */
@@ -298,11 +301,29 @@ final class OpenLogs {
                 journal,
                 recovered.state(),
                 request.files().flags(),
+                readPurgeMarks(request),
                 new RecoveryReport(false, recovered.scannedBytes(), recovered.cutBytes(), recovered.notes()));
     }
 
+    /** Returns null if the file is corrupt. */
+    private PurgeMarks readPurgeMarks(Request request) throws IOException {
+        PurgeMarks marks = PurgeMarksFile.read(patched, request.files().directory());
+        if (marks == null) {
+            LOG.warn(
+                    "{} in {} is corrupt; rewriting it",
+                    PurgeMarksFile.NAME,
+                    request.files().directory());
+        }
+        return marks;
+    }
+
     private OpenResult opened(
-            Request request, HardStateJournal journal, LogState state, Set<LogFlag> flags, RecoveryReport report) {
+            Request request,
+            HardStateJournal journal,
+            LogState state,
+            Set<LogFlag> flags,
+            PurgeMarks purgeMarks,
+            RecoveryReport report) {
         LogStore store = new LogStore(
                 files,
                 patched,
@@ -319,7 +340,7 @@ final class OpenLogs {
                 removals,
                 marked::add,
                 log -> closed(log, journal));
-        PartitionLog log = new PartitionLog(request.id(), store, request.config(), state, flags);
+        PartitionLog log = new PartitionLog(request.id(), store, request.config(), state, flags, purgeMarks);
         if (open.putIfAbsent(request.id().directoryName(), log) != null) {
             throw new IllegalStateException("Log " + request.id().directoryName() + " is open");
         }

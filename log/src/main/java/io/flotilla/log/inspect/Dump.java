@@ -13,11 +13,13 @@ import io.flotilla.log.meta.JournalContent;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.Configuration;
+import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.producer.OpenTransaction;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.remote.ManifestCodec;
+import io.flotilla.log.segment.PurgeMarksFile;
 import io.flotilla.log.segment.Quarantine;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
@@ -100,6 +102,7 @@ public final class Dump {
         return name.equals(MetaProperties.FILE)
                 || name.equals(PartitionMetadata.FILE)
                 || name.equals(HardStateJournal.FILE)
+                || name.equals(PurgeMarksFile.NAME)
                 || RedoJournal.isFile(name)
                 || SegmentFiles.number(name, SegmentFiles.LOG) >= 0
                 || name.endsWith(Quarantine.SUFFIX)
@@ -122,6 +125,8 @@ public final class Dump {
                 SmallFiles.readText(files, file)
                         .lines()
                         .forEach(line -> out.accept(new Fact("line").with("text", line)));
+            } else if (name.equals(PurgeMarksFile.NAME)) {
+                purgeMarks(file);
             } else if (name.endsWith(SegmentFiles.TIME_INDEX)) {
                 timeIndex(file);
             } else if (name.endsWith(SegmentFiles.INDEX)) {
@@ -135,6 +140,17 @@ public final class Dump {
             }
         } catch (NoSuchFileException e) {
             problem(0, "is no longer there");
+        }
+    }
+
+    private void purgeMarks(Path file) throws IOException {
+        PurgeMarks marks = PurgeMarksFile.read(files, file.toAbsolutePath().getParent());
+        if (marks == null) {
+            problem(0, "is corrupt");
+        } else {
+            out.accept(new Fact("marks")
+                    .with("purgedIndex", marks.purgedIndex())
+                    .with("cleanedIndex", marks.cleanedIndex()));
         }
     }
 

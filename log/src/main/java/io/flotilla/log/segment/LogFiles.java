@@ -9,6 +9,7 @@ import io.flotilla.log.index.IndexFiles;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.PurgeMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -213,6 +214,11 @@ public final class LogFiles {
     /** Names of all its files, sorted. */
     public List<String> names() throws IOException {
         return files.list(directory);
+    }
+
+    /** Replaces the log's purge marks durably. */
+    public void writePurgeMarks(PurgeMarks marks) throws IOException {
+        PurgeMarksFile.write(files, directory, marks);
     }
 
     /** Indexes of the snapshots, oldest first. */

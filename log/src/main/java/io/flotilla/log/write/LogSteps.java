@@ -2,6 +2,7 @@ package io.flotilla.log.write;
 
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.index.IndexFiles;
+import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.segment.CompactedSegment;
 import io.flotilla.log.segment.LogFiles;
@@ -133,6 +134,11 @@ public final class LogSteps {
     /** Runs a step that changes no segment. */
     public void run(Step step) {
         writer.then(step);
+    }
+
+    /** Replaces the purge marks. */
+    public void savePurgeMarks(PurgeMarks marks) {
+        writer.then(() -> files.writePurgeMarks(marks));
     }
 
     /** Unsets a flag, and calls back on the loop. */

@@ -66,6 +66,20 @@ final class Following {
         }
     }
 
+    /** See {@link RaftCore#firstNewIndex}. */
+    long firstNewIndex(AppendRequest request) {
+        if (isInstalling() || request.term() < replica.term() || !matches(request.prevIndex(), request.prevTerm())) {
+            return 0;
+        }
+        List<EntryRef> entries = request.entries();
+        for (int i = 0; i < entries.size(); i++) {
+            if (!matchesEntry(entries.get(i))) {
+                return entries.get(i).firstIndex();
+            }
+        }
+        return 0;
+    }
+
     /** See {@link RaftCore#isAddedBackBy}. */
     boolean isAddedBackBy(AppendRequest request) {
         if (replica.isForgetful()

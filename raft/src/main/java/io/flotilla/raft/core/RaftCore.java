@@ -24,7 +24,7 @@ public final class RaftCore {
     public static final int NO_NODE = -1;
 
     /** A forced term is so far ahead of all that the lost voters may have begun without this replica. */
-    private static final int FORCED_TERMS = 1_000;
+    public static final int FORCED_TERMS = 1_000;
 
     private final Replica replica;
     private final RaftLog log;
@@ -162,7 +162,7 @@ public final class RaftCore {
      * a majority is lost for good; nothing in Flotilla does it by itself. The replica starts a new term, far ahead of its own,
      * in which it opens with a configuration entry that names itself alone; with that everything in its log gets committed.
      *
-     * @param term to begin with, if this replica has not seen a later one. Which one the others had come to is unknown here, and who remembers
+     * @param term to begin with, if that is at least {@link #FORCED_TERMS} ahead of this replica. Which one the others had come to is unknown here, and who remembers
      *     it takes nobody in an earlier one for the leader
      * @return why not, for people, or null when it has begun; success shows as a change of role
      */
@@ -174,7 +174,7 @@ public final class RaftCore {
         if (!replica.configuration().members().contains(replica.id())) {
             return "this replica is not a member of its group";
         }
-        roles.force(term > term() ? term : term() + FORCED_TERMS);
+        roles.force(Math.max(term, term() + FORCED_TERMS));
         return null;
     }
 
@@ -375,6 +375,11 @@ public final class RaftCore {
     }
 
     // ---- messages
+
+    /** Returns the index from which {@code request} would append entries, or 0 if it would append none. Changes nothing. */
+    public long firstNewIndex(AppendRequest request) {
+        return following.firstNewIndex(request);
+    }
 
     /**
      * True if {@code request} would append a configuration that adds this replica back after a removal, so that its log predates that

@@ -4,6 +4,7 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Replicate;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.CommitNotice;
+import io.flotilla.raft.message.Purged;
 import io.flotilla.raft.message.RaftMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -84,17 +85,23 @@ final class FollowerFeed {
         boolean copying = isCopying(intent);
         int room = links.maxPayloadBytes(intent.peer());
         int maxBytes = copying ? learners.chunk(room) : room;
+        long cleanedBefore = storage.cleanedIndex();
         storage.read(intent.nextIndex(), maxBytes, new GroupStorage.ReadCallback() {
             @Override
             public void read(long lastIndex, ByteBuf bytes) {
                 if (copying) {
                     learners.spent(bytes.readableBytes());
                 }
-                if (bytes.readableBytes() < enough) {
+                // Compaction may have run during the read: the bytes are at least as clean as before it, and no more
+                // purged than now.
+                long purged = storage.purgedIndex();
+                if (bytes.readableBytes() < enough || purged > cleanedBefore) {
                     bytes.release();
                     host.sendLater(() -> group.input(() -> sendWhatThereIs(intent)));
                 } else {
-                    sendAppend(intent, lastIndex, bytes);
+                    boolean compacted = cleanedBefore > intent.prevIndex();
+                    sendAppend(
+                            intent, lastIndex, compacted ? new Purged(purged, cleanedBefore) : Purged.NOTHING, bytes);
                 }
                 ended.run();
             }
@@ -115,7 +122,7 @@ final class FollowerFeed {
         }
     }
 
-    private void sendAppend(Replicate intent, long lastIndex, ByteBuf bytes) {
+    private void sendAppend(Replicate intent, long lastIndex, Purged purged, ByteBuf bytes) {
         if (group.isClosed() || !core.isCurrent(intent)) {
             bytes.release();
             return;
@@ -126,7 +133,13 @@ final class FollowerFeed {
                 intent.peer(),
                 group.id(),
                 new AppendRequest(
-                        intent.term(), intent.prevIndex(), intent.prevTerm(), commit, intent.awaited(), List.of()),
+                        intent.term(),
+                        intent.prevIndex(),
+                        intent.prevTerm(),
+                        commit,
+                        intent.awaited(),
+                        purged,
+                        List.of()),
                 bytes);
         told.put(intent.peer(), commit);
         group.input(() -> core.sent(intent, lastIndex, size));

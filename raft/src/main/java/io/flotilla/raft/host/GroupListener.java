@@ -37,6 +37,9 @@ public interface GroupListener {
         return true;
     }
 
+    /** The log is {@linkplain GroupStorage#continueFrom stale}. It refuses the leader's entries until an empty replica replaces it. */
+    default void stale() {}
+
     /** A message of another node's was dropped because of what is in it. */
     void refused(int from, String reason);
 

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.message.EntryRef;
+import io.flotilla.raft.message.Purged;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
@@ -28,6 +29,25 @@ public interface GroupStorage {
      * @param awaited whether to make them durable at once; else with what is written next, or on {@link #flush}
      */
     void appendReceived(List<EntryRef> entries, ByteBuf bytes, boolean awaited);
+
+    /** Returns {@link Purged#index} of this log. It rises before reads show the purge. */
+    default long purgedIndex() {
+        return 0;
+    }
+
+    /** Returns {@link Purged#cleanedIndex} of this log. It rises after reads show the cleaning. */
+    default long cleanedIndex() {
+        return 0;
+    }
+
+    /**
+     * Prepares for a leader's entries after an index, up to which the logs agree.
+     *
+     * @return false if this log is stale: it depends on records that the leader has purged
+     */
+    default boolean continueFrom(long index, Purged leader) {
+        return true;
+    }
 
     /** Whether entries may be taken in that the leader can as well send later: not while much waits for a disk that gets nothing done. */
     boolean hasRoom();

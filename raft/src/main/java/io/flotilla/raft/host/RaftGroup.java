@@ -303,8 +303,7 @@ public final class RaftGroup {
             RaftMessage step = message instanceof AppendRequest append ? entries.open(append, payload) : message;
             receivedPayload = payload;
             input(() -> {
-                if (!(step instanceof AppendRequest request && core.isAddedBackBy(request))
-                        || listener.keepsLogWhenAddedBack()) {
+                if (!(step instanceof AppendRequest request) || canContinueWith(request)) {
                     core.step(from, step);
                 }
             });
@@ -315,6 +314,18 @@ public final class RaftGroup {
             receivedPayload = null;
             entries.close();
         }
+    }
+
+    private boolean canContinueWith(AppendRequest request) {
+        long first = core.firstNewIndex(request);
+        if (first == 0) {
+            return true;
+        }
+        if (!storage.continueFrom(first - 1, request.purged())) {
+            listener.stale();
+            return false;
+        }
+        return !core.isAddedBackBy(request) || listener.keepsLogWhenAddedBack();
     }
 
     /** Tells up-to-date followers how far entries are committed, where nothing else has told them. */

@@ -15,10 +15,17 @@ import java.util.List;
  * @param commitIndex the leader's commit index
  * @param awaited whether commits wait until the follower has made the entries durable; else it may do so a little later, together
  *     with others
+ * @param purged what compaction has done to the entries after {@code prevIndex}
  * @param entries the entries, gapless from {@code prevIndex + 1}
  */
 public record AppendRequest(
-        int term, long prevIndex, int prevTerm, long commitIndex, boolean awaited, List<EntryRef> entries)
+        int term,
+        long prevIndex,
+        int prevTerm,
+        long commitIndex,
+        boolean awaited,
+        Purged purged,
+        List<EntryRef> entries)
         implements RaftMessage {
     /**
      * Checks that the entries follow each other.
@@ -40,6 +47,12 @@ public record AppendRequest(
         }
     }
 
+    /** A request with entries that compaction has not reached. */
+    public AppendRequest(
+            int term, long prevIndex, int prevTerm, long commitIndex, boolean awaited, List<EntryRef> entries) {
+        this(term, prevIndex, prevTerm, commitIndex, awaited, Purged.NOTHING, entries);
+    }
+
     /** A request that asks whether a position matches and sends nothing. */
     public static AppendRequest probe(int term, long prevIndex, int prevTerm, long commitIndex) {
         return new AppendRequest(term, prevIndex, prevTerm, commitIndex, true, List.of());
@@ -47,7 +60,7 @@ public record AppendRequest(
 
     /** The same request with {@code payload} as its entries. */
     public AppendRequest withEntries(List<EntryRef> payload) {
-        return new AppendRequest(term, prevIndex, prevTerm, commitIndex, awaited, payload);
+        return new AppendRequest(term, prevIndex, prevTerm, commitIndex, awaited, purged, payload);
     }
 
     /** The last index that a follower shares with the leader once it has accepted this request. */

@@ -9,7 +9,7 @@ import java.util.List;
  * in order; ints and longs big-endian, flags as bits of one byte. Entries and snapshot content are not included: they
  * follow in the host's envelope.
  *
- * <p>A message fills its buffer. Incarnations come last, and only where there are any: brokers that do not know them, as while one after
+ * <p>A message fills its buffer. Incarnations and {@link Purged} come last, and only where there are any: brokers that do not know them, as while one after
  * the other goes to a new version, read what they know and ignore the rest.
  */
 public final class RaftMessageCodec {
@@ -51,6 +51,10 @@ public final class RaftMessageCodec {
                 out.writeInt(append.prevTerm());
                 out.writeLong(append.commitIndex());
                 out.writeByte(append.awaited() ? AWAITED : 0);
+                if (!append.purged().equals(Purged.NOTHING)) {
+                    out.writeLong(append.purged().index());
+                    out.writeLong(append.purged().cleanedIndex());
+                }
             }
             case APPEND_RESPONSE -> writeAppendResponse(out, (AppendResponse) message);
             case COMMIT_NOTICE -> {
@@ -142,7 +146,13 @@ public final class RaftMessageCodec {
             }
             case APPEND_REQUEST ->
                 new AppendRequest(
-                        term, readIndex(in), readTerm(in), readIndex(in), isSet(readFlags(in), AWAITED), List.of());
+                        term,
+                        readIndex(in),
+                        readTerm(in),
+                        readIndex(in),
+                        isSet(readFlags(in), AWAITED),
+                        readPurged(in),
+                        List.of());
             case APPEND_RESPONSE -> readAppendResponse(in, term);
             case COMMIT_NOTICE -> new CommitNotice(term, readIndex(in), readTerm(in));
             case SNAPSHOT_REQUEST -> readSnapshotRequest(in, term);
@@ -191,6 +201,10 @@ public final class RaftMessageCodec {
         int partCrc = readCrc(in);
         Configuration configuration = ConfigurationCodec.readIncarnations(in, members);
         return new SnapshotRequest(term, lastIndex, lastTerm, configuration, offset, totalBytes, crc, partCrc);
+    }
+
+    private static Purged readPurged(ByteBuf in) {
+        return in.isReadable() ? new Purged(readIndex(in), readIndex(in)) : Purged.NOTHING;
     }
 
     private static long readIncarnation(ByteBuf in) {

@@ -33,6 +33,7 @@ class RaftMessageCodecTest {
                 new VoteResponse(TERM, true, true, true),
                 AppendRequest.probe(TERM, INDEX, 7, INDEX - 1),
                 new AppendRequest(TERM, INDEX, 7, INDEX - 1, false, List.of()),
+                new AppendRequest(TERM, INDEX, 7, INDEX - 1, true, new Purged(INDEX + 1, INDEX + 2), List.of()),
                 AppendResponse.accepted(TERM, INDEX, INDEX - 2),
                 AppendResponse.rejected(TERM, INDEX, INDEX - 3, 6),
                 new CommitNotice(TERM, INDEX, 7),
