@@ -311,7 +311,11 @@ final class AdminWorkload {
                 replicas.add(broker);
             }
         }
-        List<Integer> target = random.nextInt(4) == 0 ? null : replicas;
+        move(partition, random.nextInt(4) == 0 ? null : replicas);
+    }
+
+    /** @param target null cancels the partition's move */
+    void move(Partition partition, List<Integer> target) {
         client.world().note(partition + (target == null ? " is to stay where it is" : " is to move to " + target));
         AlterPartitionReassignmentsRequest request = AlterPartitionReassignmentsRequest.builder()
                 .timeoutMs(TIMEOUT_MS / 2)

@@ -61,7 +61,9 @@ enum Fault {
     /** A broker is decommissioned, or that is cancelled. It takes more than three brokers. */
     DECOMMISSION(800),
     /** A broker is in maintenance for a while. */
-    MAINTENANCE(3_000);
+    MAINTENANCE(3_000),
+    /** A broker is away for longer than tombstones last, and misses the cancellation and the repetition of a move. */
+    ABSENCE(1_000);
 
     private final int meanMs;
 

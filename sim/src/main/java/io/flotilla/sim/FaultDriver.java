@@ -18,6 +18,7 @@ final class FaultDriver {
     private final SimCluster cluster;
     private final AdminWorkload admin;
     private final BalanceWorkload balance;
+    private final Absences absences;
     private final RandomGenerator random;
     /** Mean time between two of a kind, in nanoseconds. */
     private final Map<Fault, Long> means = new EnumMap<>(Fault.class);
@@ -53,6 +54,7 @@ final class FaultDriver {
         this.admin = admin;
         this.balance = balance;
         this.random = world.newRandom();
+        this.absences = new Absences(world, network, cluster, admin, random);
         this.victim = 1 + random.nextInt(cluster.size());
         for (Fault fault : allowed) {
             // Half of the kinds, from as often as is useful to eight times as seldom.
@@ -121,6 +123,7 @@ final class FaultDriver {
             case VOTERS -> admin.changeVoters(fewestVoters());
             case DECOMMISSION -> decommission();
             case MAINTENANCE -> balance.maintain();
+            case ABSENCE -> absences.start(fewestVoters());
         }
     }
 
@@ -356,6 +359,7 @@ final class FaultDriver {
     /** Ends all faults, at times with the loss of all power, and gets everything going again as an operator would. */
     void heal() {
         over = true;
+        absences.stop();
         losePowerEverywhere();
         admin.keepEverything();
         network.unblockAll();

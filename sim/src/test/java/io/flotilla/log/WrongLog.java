@@ -56,6 +56,13 @@ public final class WrongLog {
         }
     };
 
+    public static final LogRules STALE_LOG_REJOINS = new LogRules() {
+        @Override
+        boolean isStale(long completeIndex, long leaderPurgedIndex) {
+            return false;
+        }
+    };
+
     public static final LogRules TOMBSTONES_DROPPED_BEFORE_ALL_HAVE_THEM = new LogRules() {
         @Override
         long tombstonesBelow(long offsetEverywhere) {

@@ -175,9 +175,9 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
         runningBrokers().forEach(TestBroker::releaseDisk);
     }
 
-    /** All running replicas have committed as much. */
+    /** All running replicas have committed as much, except on brokers that miss the metadata. */
     public void awaitEqualReplicas() {
-        await(() -> runningBrokers().stream()
+        await(() -> following().stream()
                         .map(broker -> broker.replicas().get(PARTITION))
                         .filter(Objects::nonNull)
                         .map(replica -> replica.log().committedIndex())

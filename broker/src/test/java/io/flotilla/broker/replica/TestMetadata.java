@@ -162,7 +162,8 @@ public abstract class TestMetadata {
         following().forEach(broker -> broker.apply(image()));
     }
 
-    private List<TestBroker> following() {
+    /** The running brokers that get each image. */
+    List<TestBroker> following() {
         return runningBrokers().stream()
                 .filter(broker -> !missingImages.contains(broker))
                 .toList();
