@@ -77,3 +77,25 @@ tests:
       - expr: max_over_time(ALERTS{alertstate="firing"}[30m])
         eval_time: 30m
         exp_samples: []
+
+  - name: a broker without a scrape target is down, but not one that has a new address or is decommissioned
+    interval: 1m
+    input_series:
+      - {series: 'up{job="flotilla/pending",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_brokers_registered{job="flotilla/pending",instance="b1"}', values: 2+0x40}
+      - {series: 'up{job="flotilla/gone",instance="b1"}', values: 1+0x10 stale}
+      - {series: 'flotilla_brokers_registered{job="flotilla/gone",instance="b1"}', values: 1+0x10 stale}
+      - {series: 'up{job="flotilla/moved",instance="b1"}', values: 1+0x40}
+      - {series: 'up{job="flotilla/moved",instance="old"}', values: 1+0x10 stale}
+      - {series: 'up{job="flotilla/moved",instance="new"}', values: _x13 1+0x27}
+      - {series: 'flotilla_brokers_registered{job="flotilla/moved",instance="b1"}', values: 2+0x40}
+      - {series: 'up{job="flotilla/shrunk",instance="b1"}', values: 1+0x40}
+      - {series: 'up{job="flotilla/shrunk",instance="b2"}', values: 1+0x10 stale}
+      - {series: 'flotilla_brokers_registered{job="flotilla/shrunk",instance="b1"}', values: 2+0x10 1+0x29}
+      - {series: 'up{job="other",instance="b1"}', values: 1+0x10 stale}
+    promql_expr_test:
+      - expr: count by (job) (max_over_time(ALERTS{alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples:
+          - {value: 1, labels: '{job="flotilla/pending"}'}
+          - {value: 1, labels: '{job="flotilla/gone"}'}

@@ -43,12 +43,16 @@ groups:
           description: "Add space or brokers, or shorten retention."
 
       - alert: FlotillaBrokerDown
-        expr: up{job=~"flotilla.*"} == 0
+        # A pod that is pending or gone has no target, and so no `up`. The other brokers still count it, unless all targets are gone.
+        expr: |
+          up{job=~"flotilla.*"} == 0
+          or max by (job) (flotilla_brokers_registered) > count by (job) (up)
+          or (group by (job) (last_over_time(up{job=~"flotilla.*"}[1d])) unless on (job) up)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A broker does not answer scrapes
-          description: "Start it, or read its log."
+          summary: A broker does not answer scrapes, or has no scrape target
+          description: "Start it, or read its log. flotilla broker list names it."
 
       - alert: FlotillaPartitionsAtMinimum
         expr: sum by (job) (flotilla_partitions_at_minimum) > 0

@@ -37,7 +37,7 @@ persistence:
 
 # `required` leaves a pod pending that cannot be placed so; `preferred` places it anyway.
 spread:
-  # Equally many brokers in each zone.
+  # Brokers 0, 1 and 2 in different zones. For all brokers, equally many in each zone is always preferred.
   zones: required
   # At most one broker on a node.
   nodes: required
@@ -121,6 +121,8 @@ serviceAccount:
 terminationGracePeriodSeconds: 120
 updateStrategy:
   type: RollingUpdate
+# Whether a rolling update waits for brokers that are not ready. Pods must reach each other's port 9644 for it.
+updateGuard: true
 podDisruptionBudget:
   enabled: true
 

@@ -112,5 +112,32 @@
       {{- fail (printf "replicas=%v would stop broker %d, which may still hold replicas. Run `flotilla broker decommission %d --wait` first, then add %d to the list `decommissioned`." $.Values.replicas $id $id $id) }}
     {{- end }}
   {{- end }}
+  {{- if and (include "flotilla.guardsUpdates" $) (ne (dig "metadata" "annotations" "flotilla.io/rollout" "" .) (include "flotilla.rollout" $)) }}
+    {{- include "flotilla.checkPods" (dict "root" $ "count" (min $.Values.replicas .spec.replicas | int)) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
+Kubernetes starts an update by stopping the highest of the `count` pods, whatever the others do; scripts/ready.sh guards the later steps.
+If no pod is ready, there is nothing to protect, and the upgrade may be the cure.
+*/}}
+{{- define "flotilla.checkPods" -}}
+{{- $name := include "flotilla.name" .root }}
+{{- $highest := printf "%s-%d" $name (sub .count 1) }}
+{{- $down := list }}
+{{- range $id := until .count }}
+  {{- $podName := printf "%s-%d" $name $id }}
+  {{- $pod := lookup "v1" "Pod" $.root.Release.Namespace $podName }}
+  {{- $ready := false }}
+  {{- range dig "status" "conditions" list $pod }}
+    {{- $ready = or $ready (and (eq .type "Ready") (eq .status "True")) }}
+  {{- end }}
+  {{- if or (not $ready) (dig "metadata" "deletionTimestamp" "" $pod) }}
+    {{- $down = append $down $podName }}
+  {{- end }}
+{{- end }}
+{{- if and (without $down $highest) (lt (len $down) .count) }}
+  {{- fail (printf "This upgrade would stop %s while these pods are not ready: %s. Bring them back first; or set updateStrategy.type=OnDelete, upgrade, and delete the pods yourself, starting with those." $highest (without $down $highest | join ", ")) }}
 {{- end }}
 {{- end }}

@@ -43,7 +43,7 @@ remote.storage.s3.endpoint={{ . }}
 {{- end }}
 {{- end }}
 
-{{/* The ConfigMap's data. Its checksum is in the pod template, so a change restarts the brokers. */}}
+{{/* The ConfigMap's data. Its checksum is in the ConfigMap's name, so a change restarts the brokers. */}}
 {{- define "flotilla.files" -}}
 server.properties: |
   {{- include "flotilla.chartProperties" . | nindent 2 }}
@@ -65,6 +65,12 @@ client.properties: |
   {{- end }}
 start.sh: |
   {{- .Files.Get "scripts/start.sh" | trim | nindent 2 }}
+ready.sh: |
+  {{- .Files.Get "scripts/ready.sh" | trim | nindent 2 }}
 read-zone.sh: |
   {{- .Files.Get "scripts/read-zone.sh" | trim | nindent 2 }}
+{{- end }}
+
+{{- define "flotilla.configName" -}}
+{{ include "flotilla.name" . }}-{{ include "flotilla.files" . | sha256sum | trunc 10 }}
 {{- end }}

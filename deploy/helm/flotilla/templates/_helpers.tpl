@@ -52,3 +52,22 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- define "flotilla.consoleIsServed" -}}
 {{ if and .Values.console.enabled .Values.tls.secretName .Values.auth.secretName }}true{{ end }}
 {{- end }}
+
+{{/* Not empty if a rolling update waits for brokers that are down. `helm upgrade --reuse-values` may leave updateGuard unset. */}}
+{{- define "flotilla.guardsUpdates" -}}
+{{ if and (ne (toString .Values.updateGuard) "false") (ne .Values.updateStrategy.type "OnDelete") }}true{{ end }}
+{{- end }}
+
+{{/* Changes whenever an upgrade may make Kubernetes replace pods. */}}
+{{- define "flotilla.rollout" -}}
+{{ print (include "flotilla.pod" .) (toJson .Values.updateStrategy) | sha256sum }}
+{{- end }}
+
+{{/*
+How unevenly the first three pods may be spread. An earlier chart may have put their volumes into one zone if it ran more than three
+brokers; such a release keeps a skew that allows it.
+*/}}
+{{- define "flotilla.zoneSkew" -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "flotilla.name" .) }}
+{{- dig "metadata" "annotations" "flotilla.io/zone-skew" (gt (dig "spec" "replicas" 0 $running | int) 3 | ternary 3 1) $running }}
+{{- end }}

@@ -1,4 +1,88 @@
-{{/* Parts of the pod template. None may depend on replicas, or scaling would restart every broker. */}}
+{{/* The pod template and its parts. None may depend on replicas, or scaling would restart every broker. */}}
+
+{{- define "flotilla.pod" -}}
+{{- $name := include "flotilla.name" . }}
+{{- $rackSource := include "flotilla.rackSource" . -}}
+metadata:
+  labels:
+    {{- merge (include "flotilla.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 4 }}
+  {{- with .Values.podAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  serviceAccountName: {{ $name }}
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+  securityContext:
+    {{- toYaml .Values.podSecurityContext | nindent 4 }}
+  {{- with .Values.image.pullSecrets }}
+  imagePullSecrets:
+    {{- range . }}
+    - name: {{ quote . }}
+    {{- end }}
+  {{- end }}
+  {{- include "flotilla.placement" . | nindent 2 }}
+  {{- if eq $rackSource "node" }}
+  initContainers:
+    - name: read-zone
+      image: {{ .Values.rack.lookupImage | quote }}
+      command: [sh, /etc/flotilla/read-zone.sh]
+      env:
+        - name: NODE_NAME
+          valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+      # Adds nothing to the pod's requests, and keeps its quality of service.
+      resources:
+        {{- toYaml .Values.resources | nindent 8 }}
+      securityContext:
+        {{- toYaml .Values.securityContext | nindent 8 }}
+      volumeMounts:
+        - {name: config, mountPath: /etc/flotilla, readOnly: true}
+        - {name: api, mountPath: /mnt/flotilla/api, readOnly: true}
+        - {name: zone, mountPath: /mnt/flotilla/zone}
+  {{- end }}
+  containers:
+    - name: broker
+      image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      command: [bash, /etc/flotilla/start.sh]
+      env:
+        {{- include "flotilla.env" . | nindent 8 }}
+      ports:
+        - {name: kafka, containerPort: 9092}
+        - {name: metrics, containerPort: 9644}
+        {{- if .Values.external.enabled }}
+        - {name: external, containerPort: 9094}
+        {{- end }}
+        {{- if include "flotilla.consoleIsServed" . }}
+        - {name: console, containerPort: 9744}
+        {{- end }}
+      # Not /health/ready: a broker on a new volume may copy for hours, and must not be killed for it.
+      startupProbe:
+        httpGet: {path: /health/live, port: metrics}
+        {{- toYaml .Values.startupProbe | nindent 8 }}
+      livenessProbe:
+        httpGet: {path: /health/live, port: metrics}
+        {{- toYaml .Values.livenessProbe | nindent 8 }}
+      # Ready means that the broker's replicas are in sync, so the next broker may be restarted.
+      readinessProbe:
+        {{- if include "flotilla.guardsUpdates" . }}
+        exec: {command: [bash, /etc/flotilla/ready.sh]}
+        {{- else }}
+        httpGet: {path: /health/ready, port: metrics}
+        {{- end }}
+        {{- toYaml .Values.readinessProbe | nindent 8 }}
+      resources:
+        {{- toYaml .Values.resources | nindent 8 }}
+      securityContext:
+        {{- toYaml .Values.securityContext | nindent 8 }}
+      terminationMessagePolicy: FallbackToLogsOnError
+      volumeMounts:
+        {{- include "flotilla.volumeMounts" . | nindent 8 }}
+  volumes:
+    {{- include "flotilla.volumes" . | nindent 4 }}
+{{- end }}
 
 {{- define "flotilla.placement" -}}
 {{- $selector := dict "matchLabels" (include "flotilla.selector" . | fromYaml) }}
@@ -6,9 +90,22 @@
 topologySpreadConstraints:
   - topologyKey: topology.kubernetes.io/zone
     maxSkew: 1
-    whenUnsatisfiable: {{ eq .Values.spread.zones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+    whenUnsatisfiable: ScheduleAnyway
+    nodeTaintsPolicy: Honor
     labelSelector:
       {{- toYaml $selector | nindent 6 }}
+  {{- if eq .Values.spread.zones "required" }}
+  {{- $name := include "flotilla.name" . }}
+  # Counts only three pods, one to a zone. If it counted all, a lost or new zone would keep a pod from returning to its volume.
+  - topologyKey: topology.kubernetes.io/zone
+    maxSkew: {{ include "flotilla.zoneSkew" . }}
+    whenUnsatisfiable: DoNotSchedule
+    nodeTaintsPolicy: Honor
+    labelSelector:
+      {{- toYaml $selector | nindent 6 }}
+      matchExpressions:
+        - {key: statefulset.kubernetes.io/pod-name, operator: In, values: [{{ $name }}-0, {{ $name }}-1, {{ $name }}-2]}
+  {{- end }}
 affinity:
   podAntiAffinity:
     {{- if eq .Values.spread.nodes "required" }}
@@ -29,10 +126,12 @@ affinity:
 {{- end }}
 {{- end }}
 
-{{/* The broker and its commands read the variables that start with FLOTILLA_ or AWS_; scripts/start.sh reads the others. */}}
+{{/* The broker and its commands read the variables that start with FLOTILLA_ or AWS_; the scripts read the others. */}}
 {{- define "flotilla.env" -}}
 - name: POD_NAME
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- name: POD_REVISION
+  valueFrom: {fieldRef: {fieldPath: "metadata.labels['controller-revision-hash']"}}
 - name: POD_DOMAIN
   value: {{ include "flotilla.podDomain" . | quote }}
 - name: FLOTILLA_HEAP
@@ -108,7 +207,7 @@ affinity:
 {{- define "flotilla.volumes" -}}
 {{- $rackSource := include "flotilla.rackSource" . -}}
 - name: config
-  configMap: {name: {{ include "flotilla.name" . }}}
+  configMap: {name: {{ include "flotilla.configName" . }}}
 # The JVM unpacks native libraries here.
 - name: tmp
   emptyDir: {}

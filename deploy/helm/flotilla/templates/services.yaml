@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/component: brokers
 spec:
   clusterIP: None
-  # Brokers must find each other to become ready.
+  # Brokers must find each other to become ready, and clients must reach the leaders on a broker that is not.
   publishNotReadyAddresses: true
   selector:
     {{- include "flotilla.selector" . | nindent 4 }}

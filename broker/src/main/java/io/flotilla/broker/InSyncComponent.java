@@ -8,14 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reports in-sync replicas to the other brokers once they can read such reports, and keeps a starting broker from being ready until its
- * replicas have caught up. A broker that was ready stays ready: a replica that lags later must not take the others out of service.
+ * Reports in-sync replicas to the other brokers once they can read such reports, and keeps the broker from being ready until its
+ * replicas have caught up, and again while some have fallen behind.
  */
 @NullMarked
 final class InSyncComponent implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(InSyncComponent.class);
+
     private static final long POLL_MS = 20;
+
+    /** Between two checks once the replicas have caught up. */
+    private static final long WATCH_MS = 1_000;
 
     /** A check takes time from the replicas that it waits for, so the pause after it grows with their number. */
     private static final int REPLICAS_PER_PAUSE_MS = 10;
@@ -26,6 +33,7 @@ final class InSyncComponent implements Component {
     private final CatchUp catchUp;
     private final PeriodicTask poll;
     private volatile @Nullable String problem = "replicas are catching up";
+    private boolean hasCaughtUp;
 
     InSyncComponent(BrokerParts parts) {
         this.parts = parts;
@@ -54,6 +62,9 @@ final class InSyncComponent implements Component {
     }
 
     private CompletionStage<Long> check() {
+        if (hasCaughtUp) {
+            return catchUp.fallenBehind().thenApplyAsync(this::concludeWatch, parts.metadataLoop());
+        }
         if (!parts.replicas().allOpened()) {
             return CompletableFuture.completedFuture(POLL_MS);
         }
@@ -63,14 +74,35 @@ final class InSyncComponent implements Component {
     /** Returns the milliseconds until the next check. */
     private long conclude(List<String> behind) {
         if (!behind.isEmpty()) {
-            problem = "replicas are not in sync yet: "
-                    + String.join(", ", behind.subList(0, Math.min(behind.size(), MAX_NAMES)))
-                    + (behind.size() > MAX_NAMES ? " and " + (behind.size() - MAX_NAMES) + " more" : "");
+            problem = "replicas are not in sync yet: " + names(behind);
         } else if (parts.replicas().allOpened()) {
             problem = null;
-            poll.stop();
+            hasCaughtUp = true;
         }
         return POLL_MS + behind.size() / REPLICAS_PER_PAUSE_MS;
+    }
+
+    /** Returns the milliseconds until the next check. */
+    private long concludeWatch(List<String> behind) {
+        String found = null;
+        if (!behind.isEmpty()) {
+            found = (catchUp.isInMinority() ? "most brokers are out of reach, and " : "") + "replicas are out of sync: "
+                    + names(behind);
+        }
+        if (found != null && problem == null) {
+            LOG.warn("Broker {} is no longer ready: {}", parts.config().nodeId(), found);
+        } else if (found == null && problem != null) {
+            LOG.info(
+                    "The replicas of broker {} are in sync again",
+                    parts.config().nodeId());
+        }
+        problem = found;
+        return WATCH_MS + parts.replicas().all().size() / REPLICAS_PER_PAUSE_MS;
+    }
+
+    private static String names(List<String> replicas) {
+        return String.join(", ", replicas.subList(0, Math.min(replicas.size(), MAX_NAMES)))
+                + (replicas.size() > MAX_NAMES ? " and " + (replicas.size() - MAX_NAMES) + " more" : "");
     }
 
     @Override

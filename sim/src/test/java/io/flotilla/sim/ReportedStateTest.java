@@ -25,9 +25,11 @@ import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Metadata and DescribeTopicPartitions say on every broker, and when a broker is ready. Brokers 4 and 5 do not vote on the metadata. */
@@ -281,6 +283,84 @@ class ReportedStateTest {
         all.forEach(SimBroker::start);
         cluster.runUntil(() -> all.stream().allMatch(SimBroker::isReady));
         assertReported(cluster.leaderOf("t-0"), List.of(1, 2, 3), List.of(), 1, 2, 3);
+    }
+
+    /** Returns those of the brokers that are not ready now. */
+    private List<Integer> unready(Integer... brokers) {
+        return Stream.of(brokers).filter(id -> !problems(id).isEmpty()).toList();
+    }
+
+    private List<String> problems(int broker) {
+        return cluster.broker(broker).broker().health().problems();
+    }
+
+    private void cut(List<Integer> some, List<Integer> others) {
+        for (int one : some) {
+            for (int other : others) {
+                cluster.network.block(SimBroker.host(one), SimBroker.host(other));
+                cluster.network.block(SimBroker.host(other), SimBroker.host(one));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "3, true", "4, true", "1, false"})
+    void aBrokerThatIsCutOffIsNotReadyUntilItIsBackInSync(int broker, boolean upgradesFormat) {
+        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", String.valueOf(upgradesFormat)));
+        cluster.start(4);
+        create(1, 2, 3);
+        cut(List.of(broker), Stream.of(1, 2, 3, 4).filter(id -> id != broker).toList());
+        cluster.run(5_000);
+        assertThat(unready(1, 2, 3, 4)).isEmpty();
+        cluster.run(10_000);
+        assertThat(unready(1, 2, 3, 4)).containsExactly(broker);
+        assertThat(problems(broker)).singleElement().asString().startsWith("most brokers are out of reach");
+
+        cluster.network.unblockAll();
+        cluster.runUntil(() -> unready(broker).isEmpty());
+        assertReported(cluster.leaderOf("t-0"), List.of(1, 2, 3), List.of(), 2);
+    }
+
+    @Test
+    void aBrokerThatCannotReachOneLeaderIsNotReady() {
+        cluster.start(5);
+        create(4, 5, 3);
+        cut(List.of(4), List.of(5));
+        cluster.run(15_000);
+        assertThat(state(3).inSync()).containsExactly(4, 3);
+        assertThat(unready(1, 2, 3, 4, 5)).containsExactly(5);
+    }
+
+    @Test
+    void ofTwoHalvesOnlyTheOneWithTheMetadataLeaderIsReady() {
+        cluster.start(4);
+        create(3, 4, 1);
+        cut(List.of(1, 2), List.of(3, 4));
+        cluster.run(15_000);
+        assertThat(unready(1, 2, 3, 4)).containsExactly(3, 4);
+    }
+
+    @Test
+    void aBrokerWhoseReplicaLagsIsNotReady() {
+        cluster = new CalmCluster(Map.of("replica.lag.time.max.ms", "2000"));
+        cluster.start(4);
+        create(1, 2, 4);
+        cluster.broker(4).process().hangDisk();
+        assertThat(produce(1, 1)).isEqualTo(ErrorCode.NONE);
+        cluster.run(15_000);
+        assertThat(unready(1, 2, 3, 4)).containsExactly(4);
+        cluster.broker(4).process().resumeDisk();
+        cluster.runUntil(() -> unready(4).isEmpty());
+    }
+
+    @Test
+    void mostBrokersStayReadyWhenAPartitionAndTheMetadataLoseTheirMajority() {
+        cluster.start(5);
+        create(1, 2, 3);
+        cluster.broker(1).kill();
+        cluster.broker(2).kill();
+        cluster.run(20_000);
+        assertThat(unready(3, 4, 5)).isEmpty();
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shows metrics and health over HTTP: {@code /metrics} in the Prometheus text format, {@code /health/live} which answers as
- * long as the process does, and {@code /health/ready} with status 503 and one line per reason until the broker is ready.
+ * long as the process does, and {@code /health/ready} with status 503 and one line per reason while the broker is not ready.
  */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);

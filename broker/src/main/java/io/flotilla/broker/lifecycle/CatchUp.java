@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.ClusterView;
+import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.metadata.Leaders;
 import io.flotilla.broker.metadata.Leaders.Leadership;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -12,26 +13,30 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a starting broker which of its replicas are not in sync yet. Until none is left, stopping another broker could take a partition
- * down. A replica that cannot get in sync because other brokers are down is waited for only as long as an election may take.
- * Thread-safe.
+ * Finds this broker's replicas that are not in sync. While there is one, stopping another broker could take a partition down.
+ * A replica that cannot get in sync because other brokers are down does not count: those brokers are not ready themselves, and one
+ * partition without a majority must not take every broker out of service. Thread-safe.
  */
 @NullMarked
 public final class CatchUp {
     /** Enough to connect to the other replicas and elect a leader, if a majority of them runs. */
     private static final long MAX_BLOCKED_NANOS = 5_000_000_000L;
+
+    /** Longer than a failover or a leader's first report, so that neither makes a healthy broker unready. */
+    private static final long MAX_OUT_OF_SYNC_NANOS = 10_000_000_000L;
 
     private final int nodeId;
     private final Replicas replicas;
@@ -40,6 +45,8 @@ public final class CatchUp {
     private final Clock clock;
     private final Set<PartitionId> caughtUp = ConcurrentHashMap.newKeySet();
     private final Map<PartitionId, Long> blockedSinceNanos = new ConcurrentHashMap<>();
+    /** Only replicas that were out of sync at the last check. */
+    private final Map<PartitionId, Long> outOfSyncSinceNanos = new ConcurrentHashMap<>();
 
     public CatchUp(int nodeId, Replicas replicas, Leaders leaders, ClusterView cluster, Clock clock) {
         this.nodeId = nodeId;
@@ -51,18 +58,43 @@ public final class CatchUp {
 
     /** Completes, on any loop, with the sorted names of the open replicas that have not been in sync since the start. */
     public CompletableFuture<List<String>> behind() {
-        Map<EventLoop, List<Replica>> byLoop = new LinkedHashMap<>();
-        for (Replica replica : replicas.all()) {
-            if (!caughtUp.contains(replica.id())) {
-                byLoop.computeIfAbsent(replica.loop(), loop -> new ArrayList<>())
-                        .add(replica);
+        return select(replicas.all().stream().filter(replica -> !caughtUp.contains(replica.id())), this::isBehind);
+    }
+
+    /** Completes, on any loop, with the sorted names of the replicas that every call for the last 10 s has found out of sync. */
+    public CompletableFuture<List<String>> fallenBehind() {
+        boolean isInMinority = isInMinority();
+        outOfSyncSinceNanos.keySet().removeIf(id -> assignment(id) == null);
+        return select(replicas.all().stream(), replica -> {
+            if (!isOutOfSync(replica, isInMinority)) {
+                outOfSyncSinceNanos.remove(replica.id());
+                return false;
             }
-        }
+            long now = clock.nanoTime();
+            return now - outOfSyncSinceNanos.computeIfAbsent(replica.id(), id -> now) >= MAX_OUT_OF_SYNC_NANOS;
+        });
+    }
+
+    /**
+     * Whether this broker reaches so few brokers that the others may be running without it. Of two equal halves, that is the one without
+     * the metadata leader.
+     */
+    public boolean isInMinority() {
+        MetadataImage image = cluster.image();
+        int reached = cluster.aliveBrokers(image).size();
+        int missing = cluster.allBrokers(image).size() - reached;
+        return reached < missing || (reached == missing && !hasLiveLeader(PartitionId.METADATA));
+    }
+
+    /** Tests each replica on its own loop. */
+    private static CompletableFuture<List<String>> select(Stream<Replica> candidates, Predicate<Replica> test) {
+        Map<EventLoop, List<Replica>> byLoop =
+                candidates.collect(Collectors.groupingBy(Replica::loop, LinkedHashMap::new, Collectors.toList()));
         CompletableFuture<Stream<String>> names = CompletableFuture.completedFuture(Stream.empty());
         for (Map.Entry<EventLoop, List<Replica>> ofLoop : byLoop.entrySet()) {
             CompletableFuture<List<String>> more = CompletableFuture.supplyAsync(
                     () -> ofLoop.getValue().stream()
-                            .filter(this::isBehind)
+                            .filter(test)
                             .map(Replica::name)
                             .toList(),
                     ofLoop.getKey());
@@ -75,8 +107,7 @@ public final class CatchUp {
     private boolean isBehind(Replica replica) {
         PartitionId id = replica.id();
         Assignment assignment = assignment(id);
-        // No majority depends on an observer of the metadata, or on a replica that a reassignment still adds.
-        if (!replica.isServing() || assignment == null || !assignment.origin().contains(nodeId)) {
+        if (assignment == null || !countsForMajority(replica, assignment)) {
             return false;
         }
         RaftCore core = replica.group().core();
@@ -91,6 +122,39 @@ public final class CatchUp {
         }
         long now = clock.nanoTime();
         return now - blockedSinceNanos.computeIfAbsent(id, partition -> now) < MAX_BLOCKED_NANOS;
+    }
+
+    /** On the replica's loop. */
+    private boolean isOutOfSync(Replica replica, boolean isInMinority) {
+        PartitionId id = replica.id();
+        Assignment assignment = assignment(id);
+        if (assignment == null || !countsForMajority(replica, assignment)) {
+            return isInMinority && id.equals(PartitionId.METADATA) && !hasLiveLeader(id);
+        }
+        if (!hasLiveLeader(id)) {
+            return isInMinority || isCutOffFromLeader(id, assignment);
+        }
+        RaftCore core = replica.group().core();
+        return !isInSync(id, core) && !cannotGetVote(core, assignment);
+    }
+
+    /** No majority depends on an observer of the metadata, or on a replica that a reassignment still adds. */
+    private boolean countsForMajority(Replica replica, Assignment assignment) {
+        return replica.isServing() && assignment.origin().contains(nodeId);
+    }
+
+    /** A majority that was in sync and is in reach elects a new leader, unless the others in it still hear from the old one. */
+    private boolean isCutOffFromLeader(PartitionId id, Assignment assignment) {
+        Leadership known = leaders.leadership(id);
+        if (known == null || known.inSync() == null || !assignment.origin().equals(assignment.target())) {
+            return false;
+        }
+        long electors = assignment.origin().stream()
+                .filter(broker -> known.inSync().contains(broker)
+                        && cluster.isAlive(broker)
+                        && !leaders.offline(id).contains(broker))
+                .count();
+        return 2 * electors > assignment.origin().size();
     }
 
     /** Where the partition's replicas are; null if its topic was deleted. */
@@ -130,9 +194,11 @@ public final class CatchUp {
 
     private boolean hasReportingLeader(PartitionId id) {
         Leadership known = leaders.leadership(id);
-        return known != null
-                && known.inSync() != null
-                && !known.isOver()
-                && cluster.isAlive(known.leader().brokerId());
+        return known != null && known.inSync() != null && hasLiveLeader(id);
+    }
+
+    private boolean hasLiveLeader(PartitionId id) {
+        Leader leader = leaders.leader(id);
+        return leader != null && cluster.isAlive(leader.brokerId());
     }
 }

@@ -50,6 +50,8 @@ public final class PartitionHealth {
                 .follow(() -> countLed(copies -> copies.inSync() < copies.required()));
         metrics.gauge("flotilla_partitions_offline", "Partitions of the cluster that have no leader, as seen from here")
                 .follow(this::countOffline);
+        metrics.gauge("flotilla_brokers_registered", "Brokers of the cluster, up or down")
+                .follow(() -> view.image().brokers().size());
         metrics.gauge("flotilla_metadata_leader_id", "The broker that leads the cluster metadata, or -1")
                 .follow(() -> leaderOf(PartitionId.METADATA));
         metrics.gauge("flotilla_metadata_leading", "1 if this broker leads the cluster metadata")

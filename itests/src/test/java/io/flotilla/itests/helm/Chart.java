@@ -19,13 +19,23 @@ record Chart(Path directory, String kubernetesVersion) {
     static final String NAMESPACE = "streams";
     static final Path SOURCE = Path.of("..", "deploy", "helm", "flotilla");
 
-    private static final String HELM = System.getenv().getOrDefault("FLOTILLA_HELM", "helm");
+    static final String HELM = System.getenv().getOrDefault("FLOTILLA_HELM", "helm");
 
     /** Skips the test if Helm is missing. */
     static Chart load() {
         assumeTrue(
                 Command.of(HELM, "version").works(), "Helm is not installed; put it on the PATH, or set FLOTILLA_HELM");
         return new Chart(SOURCE, "1.35.0");
+    }
+
+    /** The chart of the previous release, out of the repository's history. */
+    static Path previous() {
+        Path directory = TestDirectory.empty("helm-previous");
+        String script = "git -C .. archive 5d4df9e1:deploy/helm/flotilla | tar -x -C \"$0\"";
+        assumeTrue(
+                Command.of("bash", "-c", script, directory.toString()).works(),
+                "this test needs the repository's history");
+        return directory;
     }
 
     Chart onKubernetes(String version) {

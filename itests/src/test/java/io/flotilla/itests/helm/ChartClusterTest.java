@@ -48,10 +48,10 @@ class ChartClusterTest {
         try (Pods pods = new Pods("helm-plain", Map.of())) {
             pods.scale(three);
             pods.await("startupProbe");
-            assertThat(pods.probe(0, "livenessProbe")).isEqualTo(200);
+            assertThat(pods.probe(0, "livenessProbe")).isTrue();
             assertThat(pods.probe(0, "readinessProbe"))
                     .as("before names resolve")
-                    .isEqualTo(503);
+                    .isFalse();
             pods.updateDns();
             pods.await("readinessProbe");
             assertThat(pods.exec(0, "touch /file").errors()).contains("Read-only file system");

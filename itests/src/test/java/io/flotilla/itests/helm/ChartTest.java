@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The objects that the chart renders, and the values that it refuses. */
 @Tag("full")
 class ChartTest {
-    private static final String EVERYTHING = """
+    static final String EVERYTHING = """
             interBroker: {secretName: brokers}
             tls: {secretName: tls}
             auth: {secretName: users}
@@ -79,7 +79,9 @@ class ChartTest {
         assertThat(headless.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
         assertThat(budget.at("/spec/maxUnavailable").asInt()).isOne();
         assertThat(budget.at("/spec/selector")).isEqualTo(spec.get("selector"));
-        assertThat(manifest.podSpec().findValues("labelSelector")).hasSize(2).containsOnly(spec.get("selector"));
+        assertThat(manifest.podSpec().findValues("matchLabels"))
+                .hasSize(3)
+                .containsOnly(spec.at("/selector/matchLabels"));
     }
 
     @Test

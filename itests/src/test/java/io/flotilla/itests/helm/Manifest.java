@@ -45,7 +45,7 @@ record Manifest(List<JsonNode> objects) {
 
     /** Returns a file of the ConfigMap. */
     String file(String name) {
-        return get("ConfigMap", "flotilla").get("data").get(name).asText();
+        return all("ConfigMap").get(0).get("data").get(name).asText();
     }
 
     /** Returns the element of a list that has this name. */

@@ -78,6 +78,10 @@ record Pod(Manifest manifest, Map<String, Map<String, String>> secrets, int id, 
         return switch (source.at("/fieldRef/fieldPath").asText()) {
             case "metadata.name" -> name();
             case "metadata.labels['topology.kubernetes.io/zone']" -> zone();
+            case "metadata.labels['controller-revision-hash']" ->
+                manifest.statefulSet()
+                        .at("/metadata/annotations/flotilla.io~1rollout")
+                        .asText();
             case "status.hostIP" -> nodeAddress();
             default -> throw new AssertionError("unknown source " + source);
         };

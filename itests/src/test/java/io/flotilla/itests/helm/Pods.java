@@ -1,5 +1,6 @@
 package io.flotilla.itests.helm;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -132,22 +133,30 @@ final class Pods implements AutoCloseable {
                         .asText();
     }
 
-    /** Returns the HTTP status that one of the container's probes gets, or 0 for no answer. */
-    int probe(int id, String probe) {
+    /** Runs one of the container's probes, and returns whether it succeeds. */
+    boolean probe(int id, String probe) {
         Pod pod = pod(id);
-        JsonNode get = pod.manifest().container().get(probe).get("httpGet");
+        JsonNode action = pod.manifest().container().get(probe);
+        if (action.has("exec")) {
+            String command = action.at("/exec/command")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .collect(joining(" "));
+            return exec(id, command).exit() == 0;
+        }
+        JsonNode get = action.get("httpGet");
         String url = "http://" + pod.address() + ":" + pod.port(get.get("port"))
                 + get.get("path").asText();
         List<String> words = enter(network);
-        words.addAll(List.of("curl", "-s", "--noproxy", "*", "-m", "5", "-o", "/dev/null", "-w", "%{http_code}", url));
-        return Integer.parseInt(Command.of(words.toArray(String[]::new)).run().output());
+        words.addAll(List.of("curl", "-fs", "--noproxy", "*", "-m", "5", url));
+        return Command.of(words.toArray(String[]::new)).works();
     }
 
     /** Waits until a probe succeeds on all pods, and fails at once if one exits. */
     void await(String probe) {
         running.forEach((id, each) -> Await.until(probe + " succeeds; see " + logFile(each.pod()), () -> {
             assertThat(each.process().isAlive()).as(log(id)).isTrue();
-            return probe(id, probe) == 200;
+            return probe(id, probe);
         }));
     }
 
