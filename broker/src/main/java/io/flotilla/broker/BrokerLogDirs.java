@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /** Describes this broker's log directories from the replicas that are open and those on the move. Thread-safe. */
@@ -25,6 +26,7 @@ final class BrokerLogDirs implements LogDirs {
     private final Replicas replicas;
     private final ReplicaMoves moves;
     private final Executor blocking;
+    private final Map<LogDirectory, Long> lastTotals = new ConcurrentHashMap<>();
 
     BrokerLogDirs(Replicas replicas, ReplicaMoves moves, Executor blocking) {
         this.replicas = replicas;
@@ -87,7 +89,7 @@ final class BrokerLogDirs implements LogDirs {
         held.forEach((directory, sizes) -> described.add(new LogDir(
                 ErrorCode.NONE,
                 text(directory.path()),
-                bytesOrUnknown(directory::totalSpace),
+                totalBytes(directory),
                 directory.isHanging() ? 0 : bytesOrUnknown(directory::freeSpace),
                 sizes)));
         directories
@@ -99,6 +101,14 @@ final class BrokerLogDirs implements LogDirs {
                         LogDir.UNKNOWN_BYTES,
                         List.of())));
         return described;
+    }
+
+    /** Each question to a disk that hangs would keep one of the broker's shared threads. */
+    private long totalBytes(LogDirectory directory) {
+        if (!directory.isHanging() || !lastTotals.containsKey(directory)) {
+            lastTotals.put(directory, bytesOrUnknown(directory::totalSpace));
+        }
+        return lastTotals.getOrDefault(directory, LogDir.UNKNOWN_BYTES);
     }
 
     private static String text(Path path) {

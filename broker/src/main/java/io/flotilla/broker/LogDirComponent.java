@@ -70,10 +70,7 @@ final class LogDirComponent implements Component {
         directories.watch();
         long minFreeBytes = parts.config().get(StorageProperties.MIN_FREE_BYTES);
         int formatVersion = parts.metadata().image().features().formatVersion();
-        blocking.execute(() -> {
-            directories.upkeep(minFreeBytes);
-            directories.raiseFormat(formatVersion);
-        });
+        directories.startUpkeep(minFreeBytes, formatVersion);
     }
 
     @Override

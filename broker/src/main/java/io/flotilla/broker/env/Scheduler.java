@@ -13,8 +13,13 @@ public interface Scheduler {
     /** Runs tasks that block (file reads, compaction, recovery). Results go back to a loop as a task. */
     Executor blocking();
 
-    /** Runs the writes and syncs that commits wait for, and nothing else: no read or request can take these threads. */
-    default Executor syncing() {
+    /** Creates threads for one disk's writes and syncs, which commits wait for: no read, request or other disk can take them. */
+    default Executor newSyncPool() {
+        return blocking();
+    }
+
+    /** Creates threads for one disk's reads and upkeep, so that a disk that hangs takes none of {@link #blocking}. */
+    default Executor newDiskPool() {
         return blocking();
     }
 

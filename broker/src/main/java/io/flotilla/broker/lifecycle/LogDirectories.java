@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,6 +69,9 @@ public final class LogDirectories {
     private final Map<LogDirectory, Integer> promised = new HashMap<>();
 
     private final Map<PartitionId, LogDirectory> wishes = new ConcurrentHashMap<>();
+
+    /** The directories whose last upkeep has not ended. */
+    private final Set<LogDirectory> inUpkeep = ConcurrentHashMap.newKeySet();
 
     /** @param opened at least one */
     public LogDirectories(List<LogDirectory> opened, List<Unusable> unusable) {
@@ -127,8 +131,8 @@ public final class LogDirectories {
                 environment.files(),
                 path,
                 new MetaProperties(cluster, nodeId, environment.random().newUuid()),
-                environment.scheduler().blocking(),
-                environment.scheduler().syncing(),
+                environment.scheduler().newDiskPool(),
+                environment.scheduler().newSyncPool(),
                 environment.allocator(),
                 rules);
     }
@@ -338,33 +342,51 @@ public final class LogDirectories {
     }
 
     /**
-     * Looks after the space of the directories. To be called about every second; blocks.
+     * Checks the free space of each directory, and records the cluster's format version where it is missing. To be called about every
+     * second. Does not block: each directory uses its own threads, so one that hangs delays no other.
      *
      * @param minFreeBytes {@code log.dir.min.free.bytes}
      */
-    public void upkeep(long minFreeBytes) {
-        opened.forEach(directory -> {
-            try {
-                directory.upkeep(minFreeBytes);
-            } catch (ShortageException e) {
-                LOG.debug("{} is not usable yet", directory.path(), e);
-            } catch (IOException e) {
-                directory.fail("failed to read its free space", e);
+    public void startUpkeep(long minFreeBytes, int formatVersion) {
+        for (LogDirectory directory : opened) {
+            if (inUpkeep.add(directory)) {
+                directory.blocking().execute(() -> {
+                    try {
+                        upkeep(directory, minFreeBytes);
+                        raiseFormat(directory, formatVersion);
+                    } finally {
+                        inUpkeep.remove(directory);
+                    }
+                });
             }
-        });
+        }
     }
 
-    /** Records the cluster's format version in each directory that lacks it. To be called periodically; blocks. */
-    public void raiseFormat(int formatVersion) {
-        working().forEach(directory -> {
-            try {
+    /** Checks the free space of each directory on the caller's thread. */
+    public void upkeep(long minFreeBytes) {
+        opened.forEach(directory -> upkeep(directory, minFreeBytes));
+    }
+
+    private static void upkeep(LogDirectory directory, long minFreeBytes) {
+        try {
+            directory.upkeep(minFreeBytes);
+        } catch (ShortageException e) {
+            LOG.debug("{} is not usable yet", directory.path(), e);
+        } catch (IOException e) {
+            directory.fail("failed to read its free space", e);
+        }
+    }
+
+    private static void raiseFormat(LogDirectory directory, int formatVersion) {
+        try {
+            if (directory.failure() == null) {
                 directory.raiseFormat(formatVersion);
-            } catch (ShortageException e) {
-                LOG.debug("Cannot record the format version in {} yet", directory.path(), e);
-            } catch (IOException e) {
-                directory.fail("the format version cannot be written", e);
             }
-        });
+        } catch (ShortageException e) {
+            LOG.debug("Cannot record the format version in {} yet", directory.path(), e);
+        } catch (IOException e) {
+            directory.fail("the format version cannot be written", e);
+        }
     }
 
     /** The process is to end, and does not wait for room on full disks. Does not block. */

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Event loops that are Netty's own, so a connection and a partition on the same loop meet without a change of thread, and two
- * bounded pools of threads: one that writes and syncs, and one for whatever else blocks.
+ * Event loops that are Netty's own, so a connection and a partition on the same loop meet without a change of thread, and
+ * bounded pools of threads: two for each disk, and one for whatever else blocks.
  */
 public final class NettyScheduler implements Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyScheduler.class);
@@ -39,18 +39,25 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
      */
     private static final long TASKS_MS = 20;
 
+    /** A log directory runs four reads at a time, and its upkeep and removals. */
+    private static final int MAX_DISK_THREADS = 6;
+
     private final NettyTransport transport;
     private final EventLoopGroup group;
     private final List<NettyLoop> loops = new ArrayList<>();
     private final ProcessorLoad load = ProcessorLoad.ofSystem();
     private final ThreadPoolExecutor blocking;
-    private final ThreadPoolExecutor syncing;
+    private final int blockingThreads;
+
+    /** {@link #blocking} and the pools of the disks: their tasks finish before the loops end. */
+    private final List<ThreadPoolExecutor> diskPools = new CopyOnWriteArrayList<>();
+
     private final List<ThreadPoolExecutor> otherPools = new CopyOnWriteArrayList<>();
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
     /**
      * @param loops event loops, each with a thread of its own
-     * @param blockingThreads most threads of each of the two pools; they end when idle
+     * @param blockingThreads most threads of each pool; they end when idle
      */
     public NettyScheduler(int loops, int blockingThreads) {
         this(NettyTransport.best(), loops, blockingThreads);
@@ -63,11 +70,10 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
             this.loops.add(new NettyLoop((io.netty.channel.EventLoop) executor));
         }
         blocking = newPool("flotilla-blocking", blockingThreads);
-        syncing = newPool("flotilla-sync", blockingThreads);
-        // A flush round that outlives the closed logs may still ask for helpers; it does their parts itself.
-        syncing.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        this.blockingThreads = blockingThreads;
+        diskPools.add(blocking);
         LOG.info(
-                "{} event loops on {}, up to {} threads that sync and as many for other disk work",
+                "{} event loops on {}, up to {} threads that sync for each log directory and as many for other disk work",
                 loops,
                 transport.name(),
                 blockingThreads);
@@ -113,8 +119,19 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
-    public Executor syncing() {
-        return syncing;
+    public Executor newSyncPool() {
+        ThreadPoolExecutor pool = newPool("flotilla-sync", blockingThreads);
+        // A flush round that outlives the closed logs may still ask for helpers; it does their parts itself.
+        pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        diskPools.add(pool);
+        return pool;
+    }
+
+    @Override
+    public Executor newDiskPool() {
+        ThreadPoolExecutor pool = newPool("flotilla-disk", Math.min(blockingThreads, MAX_DISK_THREADS));
+        diskPools.add(pool);
+        return pool;
     }
 
     @Override
@@ -164,11 +181,9 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         }
         // Their work may wait for a server that is gone.
         otherPools.forEach(ThreadPoolExecutor::shutdownNow);
-        blocking.shutdown();
-        syncing.shutdown();
+        diskPools.forEach(ThreadPoolExecutor::shutdown);
         try {
-            if (!blocking.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)
-                    || !syncing.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
+            if (!awaitDiskPools()) {
                 LOG.warn("Blocking work did not end within {} s; shutting down without it", SHUTDOWN_SECONDS);
             }
             // A frame that another thread sends is a task of the loop, and its flush is another one.
@@ -181,6 +196,15 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private boolean awaitDiskPools() throws InterruptedException {
+        for (ThreadPoolExecutor pool : diskPools) {
+            if (!pool.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Waits until every loop has run what is queued on it now. */

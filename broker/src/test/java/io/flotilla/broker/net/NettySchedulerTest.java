@@ -11,7 +11,7 @@ class NettySchedulerTest {
     @Test
     void aFlushRoundThatAsksForHelpWhileTheBrokerStopsRunsToItsEnd() {
         NettyScheduler scheduler = new NettyScheduler(1, 2);
-        ExecutorService syncing = (ExecutorService) scheduler.syncing();
+        ExecutorService syncing = (ExecutorService) scheduler.newSyncPool();
         CompletableFuture<Void> round = CompletableFuture.runAsync(
                 () -> {
                     while (!syncing.isShutdown()) {

@@ -63,6 +63,7 @@ public final class LogDirectory {
 
     private final OpenFiles files;
     private final Path path;
+    private final Executor blocking;
     private final Flusher flusher;
     private final DirectoryRedo redo;
     private final SpaceWatch space;
@@ -85,6 +86,7 @@ public final class LogDirectory {
             throws IOException {
         this.files = new OpenFiles(files, MOST_OPEN_FILES);
         this.path = path;
+        this.blocking = blocking;
         this.identity = new DirectoryIdentity(this.files, path);
         this.notes = new DirectoryNotes(this.files, path);
         this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, this::fenced);
@@ -215,6 +217,11 @@ public final class LogDirectory {
 
     private LogFiles filesOf(LogId id) {
         return new LogFiles(files, path, id, names);
+    }
+
+    /** The threads for blocking work on this directory's disk. */
+    public Executor blocking() {
+        return blocking;
     }
 
     public Path path() {

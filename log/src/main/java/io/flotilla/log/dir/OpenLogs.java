@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
 final class OpenLogs {
     private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
 
-    /** Reads from files at a time, of the threads that also write and sync. */
+    /** Reads from files at a time; the directory's other threads stay free for its upkeep. */
     private static final int CONCURRENT_READS = 4;
 
     /** A file that is written to find out whether that can be done. */
