@@ -57,6 +57,7 @@ final class ListenerComponent implements Component {
         RequestLimits limits = RequestLimits.of(config.queuedRequestBytes());
         Dispatcher dispatcher =
                 new Dispatcher(table, limits, forwarder, parts.quotas(), environment.clock(), parts.metrics());
+        parts.shards().watchRequestBudget(dispatcher::isBudgetExhausted);
         listeners = BoundListeners.bind(
                 config, environment.network(), dispatcher, parts.peerLinks(), authenticators, this::security);
     }

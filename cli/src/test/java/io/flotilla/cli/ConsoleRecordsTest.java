@@ -9,7 +9,14 @@ import io.flotilla.client.Producer;
 import io.flotilla.client.Topics;
 import io.flotilla.wire.record.Compression;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -22,6 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The console's pages of records, on a partition with 120 small records and then one of 5 MiB. */
 class ConsoleRecordsTest {
     private static final String RECORDS = "/topics/t/records";
+
+    /** More than the console has workers. */
+    private static final int SEARCHES = 6;
 
     private static ConsoleFixture fixture;
     private static Visitor visitor;
@@ -77,6 +87,41 @@ class ConsoleRecordsTest {
         assertThat(visitor.submit("/topics/typo/records", "value=v").statusCode())
                 .isEqualTo(404);
         assertThat(fixture.broker().image().topic("typo")).isNull();
+    }
+
+    @Test
+    void producersAreServedWhileSearchesOccupyEveryWorker() {
+        AtomicBoolean produced = new AtomicBoolean();
+        ExecutorService browsers = Executors.newFixedThreadPool(SEARCHES);
+        List<Future<?>> searches = new ArrayList<>();
+        try (KafkaClient client = KafkaClient.connect(fixture.bootstrap(), 60_000)) {
+            new Topics(client).create("haystack", 1, 1, Map.of());
+            try (Producer producer = new Producer(client, "haystack", (short) -1, Compression.NONE)) {
+                for (int i = 0; i < 16; i++) {
+                    producer.add(null, new byte[500_000]);
+                    producer.flush();
+                }
+                for (int i = 0; i < SEARCHES; i++) {
+                    searches.add(browsers.submit(() -> searchUntil(produced)));
+                }
+                for (int i = 0; i < 50; i++) {
+                    producer.add(null, new byte[1]);
+                    producer.flush();
+                }
+            }
+            assertThat(searches).noneMatch(Future::isDone);
+        } finally {
+            produced.set(true);
+            browsers.shutdown();
+        }
+        searches.forEach(search -> assertThat(search).succeedsWithin(Duration.ofSeconds(60)));
+    }
+
+    private static void searchUntil(AtomicBoolean done) {
+        do {
+            assertThat(visitor.get("/topics/haystack/records?q=needle").statusCode())
+                    .isEqualTo(200);
+        } while (!done.get());
     }
 
     private static String follow(String page, String relation) {

@@ -4,9 +4,11 @@ import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.FrameAdmission;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -29,6 +31,7 @@ final class SimConnection implements Connection {
     private final Queue<byte[]> stuck = new ArrayDeque<>();
 
     private SimConnection other;
+    private FrameAdmission admission = (frameBytes, apiKey) -> true;
     private boolean accepted;
     private long lastArrival;
     private long pendingBytes;
@@ -138,7 +141,7 @@ final class SimConnection implements Connection {
         }
         network.world().trace().mix(bytes.length);
         loop.runNow(() -> {
-            if (!reading || !unread.isEmpty()) {
+            if (!reading || !unread.isEmpty() || !admits(bytes)) {
                 unread.add(bytes);
             } else if (!closed) {
                 handler.frame(this, Unpooled.wrappedBuffer(bytes));
@@ -160,10 +163,21 @@ final class SimConnection implements Connection {
     public void setReading(boolean nowReading) {
         loop.execute(() -> {
             reading = nowReading;
-            while (reading && !closed && !unread.isEmpty()) {
+            while (reading && !closed && !unread.isEmpty() && admits(unread.element())) {
                 handler.frame(this, Unpooled.wrappedBuffer(unread.remove()));
             }
         });
+    }
+
+    @Override
+    public void setAdmission(FrameAdmission newAdmission) {
+        admission = newAdmission;
+    }
+
+    private boolean admits(byte[] frame) {
+        return closed
+                || frame.length < Short.BYTES
+                || admission.admits(frame.length, ByteBuffer.wrap(frame).getShort());
     }
 
     void opened() {

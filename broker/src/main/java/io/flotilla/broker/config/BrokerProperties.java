@@ -104,7 +104,7 @@ public final class BrokerProperties {
             .range(1, 256)
             .byDefault("16")
             .doc(
-                    "Threads that write and sync, and as many again for other disk work, such as reads of old data. Disks sync"
+                    "Threads that write and sync in each log directory, and as many again for other disk work, such as compaction. Disks sync"
                             + " several files at once, so more than Kafka's 8.");
 
     public static final Property<Integer> NUM_RECOVERY_THREADS = Property.integer("num.recovery.threads.per.data.dir")
@@ -173,7 +173,7 @@ public final class BrokerProperties {
             .reading("-1", null)
             .byDefault("268435456")
             .doc("Bytes of requests kept in memory until they are answered, as those with records are, over all"
-                    + " connections; while above it, nothing more is read. Unless set, at most a quarter of the heap's size."
+                    + " connections; while above it, produces beyond 64 KiB a connection wait. Unless set, at most a quarter of the heap's size."
                     + " Kafka's default is no limit.");
 
     public static final Property<Integer> FETCH_MAX_BYTES = Property.integer("fetch.max.bytes")

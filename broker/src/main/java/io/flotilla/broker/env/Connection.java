@@ -40,6 +40,14 @@ public interface Connection {
      */
     void setReading(boolean reading);
 
+    /** Has the connection ask before it reads each frame of an authenticated peer; to be called on the loop. */
+    default void setAdmission(FrameAdmission admission) {}
+
+    /** How many of a frame's bytes take memory until they are sent; the others stay in files. */
+    default int memoryBytes(ByteBuf frame) {
+        return frame.readableBytes();
+    }
+
     /**
      * The largest frame to take from now on, once it is known who is at the other end; to be called on the loop. Networks in memory have
      * no limit.

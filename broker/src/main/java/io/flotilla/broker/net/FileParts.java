@@ -32,6 +32,20 @@ final class FileParts {
         return false;
     }
 
+    /** How many of a frame's bytes are in files. */
+    static int bytesInFiles(ByteBuf frame) {
+        if (frame instanceof FileBytes) {
+            return frame.readableBytes();
+        }
+        int bytes = 0;
+        if (frame instanceof CompositeByteBuf composite) {
+            for (int i = 0; i < composite.numComponents(); i++) {
+                bytes += bytesInFiles(whole(composite.component(i)));
+            }
+        }
+        return bytes;
+    }
+
     /**
      * Passes the parts of a frame on, in order: buffers, and {@link FileRegion}s. Takes the frame over; each part has a reference
      * of its own.

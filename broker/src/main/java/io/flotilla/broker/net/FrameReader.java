@@ -160,6 +160,11 @@ final class FrameReader {
             if (length < 0 || length > maxFrameBytes) {
                 throw new BadFrameException(refusal(length));
             }
+            if (length >= Short.BYTES
+                    && rest.readableBytes() >= LENGTH_BYTES + Short.BYTES
+                    && !flow.admits(length, rest.getShort(rest.readerIndex() + LENGTH_BYTES))) {
+                return;
+            }
             if (rest.readableBytes() - LENGTH_BYTES < length) {
                 makeRoom(allocator, LENGTH_BYTES + length);
                 return;
@@ -175,6 +180,11 @@ final class FrameReader {
     /** Whether frames may be delivered now. */
     interface Flow {
         boolean open();
+
+        /** See {@link io.flotilla.broker.env.FrameAdmission#admits}. */
+        default boolean admits(int frameBytes, short apiKey) {
+            return true;
+        }
     }
 
     /** Gives up what was received and not delivered. */

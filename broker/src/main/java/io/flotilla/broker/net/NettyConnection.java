@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.LogThrottle;
 import io.netty.buffer.ByteBuf;
@@ -51,7 +52,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private final AtomicBoolean wakeUp = new AtomicBoolean();
     private final Runnable drainAndFlush = this::drainAndFlush;
     private final Runnable flush = this::flush;
-    private final FrameReader.Flow flow = this::takesFrames;
+    private final FrameReader.Flow flow = new ReadFlow();
     private final Consumer<ByteBuf> deliverFrame = this::deliverFrame;
 
     /** True from the decision to close, whoever made it; the loop's, but read by senders. */
@@ -70,6 +71,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     /** Null once the other end has authenticated, and where it need not. */
     private LoginLimits loginLimits;
+
+    private FrameAdmission admission = (frameBytes, apiKey) -> true;
 
     NettyConnection(
             Channel channel,
@@ -196,6 +199,16 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     @Override
+    public void setAdmission(FrameAdmission admission) {
+        this.admission = admission;
+    }
+
+    @Override
+    public int memoryBytes(ByteBuf frame) {
+        return frame.readableBytes() - FileParts.bytesInFiles(frame);
+    }
+
+    @Override
     public void setMaxFrameBytes(int bytes) {
         reader.setMaxFrameBytes(bytes);
     }
@@ -296,8 +309,17 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         }
     }
 
-    private boolean takesFrames() {
-        return reading && !closing;
+    private final class ReadFlow implements FrameReader.Flow {
+        @Override
+        public boolean open() {
+            return reading && !closing;
+        }
+
+        /** Before the login, {@link LoginLimits} bounds the memory. */
+        @Override
+        public boolean admits(int frameBytes, short apiKey) {
+            return loginLimits != null || admission.admits(frameBytes, apiKey);
+        }
     }
 
     private void deliverFrame(ByteBuf frame) {

@@ -21,6 +21,19 @@ final class AcceptedConnection implements ConnectionHandler {
     @Override
     public void opened(Connection connection) {
         // The handler to come is told when it is known.
+        connection.setAdmission((frameBytes, apiKey) -> admits(connection, apiKey));
+    }
+
+    /** Only a client produces. Its handler must decide whether the records are read, so the connection is made to ask again. */
+    private boolean admits(Connection connection, short apiKey) {
+        if (handler != null || apiKey != ApiKey.PRODUCE.number()) {
+            return true;
+        }
+        connection.setReading(false);
+        connection.setReading(true);
+        handler = client.get();
+        handler.opened(connection);
+        return false;
     }
 
     @Override

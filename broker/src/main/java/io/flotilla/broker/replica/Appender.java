@@ -30,8 +30,12 @@ final class Appender {
      * @param appendTime when the leader appended it if that is what counts, else {@link #NO_TIME}
      * @param patient whether the deadline holds only while the partition is stalled. Kafka's timeout is for the followers of {@code
      *     acks=all}; other producers may send any value, even 0
+     * @param bytes of the batch
+     * @param idempotent whether an idempotent client sent the batch
      */
-    private record Promise(int indexes, long appendTime, boolean patient) {}
+    private record Promise(int indexes, long appendTime, boolean patient, int bytes, boolean idempotent) {
+        static final Promise CONTROL = new Promise(1, NO_TIME, false, 0, false);
+    }
 
     private final Replica replica;
     private final Shard shard;
@@ -114,12 +118,14 @@ final class Appender {
             view.setMaxTimestamp(TimestampType.LOG_APPEND_TIME, appendTime);
         }
         if (commits.isEmpty()) {
-            backlog.progressed();
+            backlog.startWaiting();
         }
         if (!view.isControl()) {
             replica.traffic().produced(view.sizeInBytes(), offsets);
         }
-        propose(EntryKind.RECORDS, new Promise(offsets, appendTime, patient), batch, deadlineNanos, done);
+        Promise promise =
+                new Promise(offsets, appendTime, patient, view.sizeInBytes(), guard != null && view.hasProducerId());
+        propose(EntryKind.RECORDS, promise, batch, deadlineNanos, done);
     }
 
     /** Checks the viewed batch of an idempotent producer; answers unless it is to be appended. */
@@ -160,7 +166,8 @@ final class Appender {
             long appendTime = config.logAppendTime() ? duplicate.timestamp() : NO_TIME;
             long lastIndex = log.indexOf(duplicate.lastOffset());
             boolean now = rules.mayAcknowledgeAgain(lastIndex, log.committedIndex());
-            awaitCommit(lastIndex, now, new Promise(offsets, appendTime, patient), deadlineNanos, done);
+            Promise promise = new Promise(offsets, appendTime, patient, view.sizeInBytes(), guard != null);
+            awaitCommit(lastIndex, now, promise, deadlineNanos, done);
         } else if (check instanceof ProducerState.Check.OldDuplicate) {
             done.accept(ProduceResult.failed(ErrorCode.DUPLICATE_SEQUENCE_NUMBER, null));
         } else if (check instanceof ProducerState.Check.OutOfOrder outOfOrder) {
@@ -209,7 +216,7 @@ final class Appender {
         long now = shard.clock().millis();
         ByteBuf entry =
                 RaftEntryBatch.buildLogStart(ReplicaStorage.HEAP, log.logEndOffset(), replica.term(), now, offset);
-        propose(EntryKind.CONTROL, new Promise(1, NO_TIME, false), entry, deadlineNanos, done);
+        propose(EntryKind.CONTROL, Promise.CONTROL, entry, deadlineNanos, done);
     }
 
     /** Appends an entry that changes the manifest, and reports when it is committed or the term has ended. */
@@ -221,7 +228,7 @@ final class Appender {
                 shard.clock().millis(),
                 RaftEntryBatch.Type.MANIFEST,
                 ManifestCodec.encode(change));
-        propose(EntryKind.CONTROL, new Promise(1, NO_TIME, false), entry, Replica.NO_DEADLINE, done);
+        propose(EntryKind.CONTROL, Promise.CONTROL, entry, Replica.NO_DEADLINE, done);
     }
 
     private void propose(
@@ -250,16 +257,15 @@ final class Appender {
             return;
         }
         long appendedNanos = shard.clock().nanoTime();
-        commits.await(lastIndex, deadlineNanos, new Waiters.Wait() {
+        commits.await(lastIndex, deadlineNanos, new ProduceWait(replica, promise.bytes(), promise.idempotent()) {
             @Override
-            protected void reached() {
-                shard.metrics().commits.observe(Math.max(0, backlog.progressNanos() - appendedNanos));
-                done.accept(succeeded(lastIndex, promise));
-            }
-
-            @Override
-            protected void failed(ErrorCode error) {
-                done.accept(ProduceResult.failed(error, null));
+            void ended(ErrorCode error) {
+                if (error == ErrorCode.NONE) {
+                    shard.metrics().commits.observe(Math.max(0, backlog.progressNanos() - appendedNanos));
+                    done.accept(succeeded(lastIndex, promise));
+                } else {
+                    done.accept(ProduceResult.failed(error, null));
+                }
             }
 
             @Override

@@ -10,22 +10,31 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Batches that wait, in order, while a leader holds as much unsynced or uncommitted data as it may. Their requests stay unanswered, so
  * their connections stop reading and the producers slow down; the limits on requests therefore bound this queue. Only a stalled partition
- * refuses batches, because its producers would otherwise use up the request memory of all other partitions. Lives on the replica's loop.
+ * refuses batches, because its producers would otherwise keep the request memory of all other partitions. Lives on the replica's loop.
  */
 @NullMarked
 final class Backlog {
     /** A partition that commits nothing for so long is stalled, not busy. Kafka by default gives up on a follower after the same time. */
     static final long STALL_SECONDS = 30;
 
+    /**
+     * While the request budget is exhausted, a partition that makes no progress for so long has its idempotent producers retry. They lose
+     * neither records nor their order, so this may be much shorter than {@link #STALL_SECONDS}.
+     */
+    static final long YIELD_SECONDS = 5;
+
     private static final int MAX_BATCHES_PER_TURN = 16;
 
     private record Entry(
             ByteBuf batch,
+            int bytes,
+            boolean idempotent,
             long producerId,
             long offsets,
             long sinceNanos,
@@ -42,6 +51,9 @@ final class Backlog {
 
     /** When the partition last committed, or last appended a batch with no other one awaiting its commit. */
     private long progressNanos;
+
+    /** Waits have ended early since the last commit, so the lack of waits is no sign of health. */
+    private boolean yielded;
 
     private boolean drainScheduled;
 
@@ -70,19 +82,37 @@ final class Backlog {
     /**
      * Queues a batch; ownership passes.
      *
+     * @param idempotent whether an idempotent client sent it
      * @param append takes the batch back when its turn comes, and gets the nanoseconds that it waited
      * @param done gets the error if its turn never comes
      */
-    void add(ByteBuf batch, LongConsumer append, Consumer<ProduceResult> done) {
+    void add(ByteBuf batch, boolean idempotent, LongConsumer append, Consumer<ProduceResult> done) {
         RecordBatch header = new RecordBatch().wrap(batch, batch.readerIndex());
         long count = header.offsetCount();
-        entries.add(new Entry(batch, header.producerId(), count, shard.clock().nanoTime(), append, done));
+        entries.add(new Entry(
+                batch,
+                batch.readableBytes(),
+                idempotent,
+                header.producerId(),
+                count,
+                shard.clock().nanoTime(),
+                append,
+                done));
         offsets += count;
+        replica.hold(batch.readableBytes());
         shard.hasWaiters(replica);
     }
 
     void progressed() {
         progressNanos = shard.clock().nanoTime();
+        yielded = false;
+    }
+
+    /** A batch is appended while no other awaits its commit. */
+    void startWaiting() {
+        if (!yielded) {
+            progressed();
+        }
     }
 
     /** The time of the last {@link #progressed}, which precedes every commit on a leader. */
@@ -93,6 +123,11 @@ final class Backlog {
     /** Meaningful only while batches wait, here or for their commit. */
     boolean isStalled() {
         return shard.clock().nanoTime() - progressNanos >= TimeUnit.SECONDS.toNanos(STALL_SECONDS);
+    }
+
+    /** Whether progress was {@link #YIELD_SECONDS} ago or longer. */
+    static boolean mustYield(long progressNanos, long nowNanos) {
+        return nowNanos - progressNanos >= TimeUnit.SECONDS.toNanos(YIELD_SECONDS);
     }
 
     /**
@@ -109,29 +144,50 @@ final class Backlog {
     /** Refuses all waiting batches if the partition is stalled. Returns whether any still wait. */
     boolean expire() {
         if (!entries.isEmpty() && isFull() && isStalled()) {
-            failAll(ProduceResult.failed(
-                    ErrorCode.NOT_ENOUGH_REPLICAS,
-                    "no progress for " + STALL_SECONDS
-                            + " s: a majority of replicas, or the leader's disk, is stalled"));
+            fail(entry -> true, stalledFor(STALL_SECONDS));
         }
         resume();
         return !entries.isEmpty();
     }
 
-    void failAll(ErrorCode error) {
-        if (!entries.isEmpty()) {
-            failAll(ProduceResult.failed(error, null));
+    /** Has idempotent producers retry if the partition makes no progress; see {@link #YIELD_SECONDS}. */
+    void expireEarly(Waiters commits, long nowNanos) {
+        if (!mustYield(progressNanos, nowNanos)) {
+            return;
+        }
+        yielded |= !commits.isEmpty();
+        commits.expireEarly();
+        if (!entries.isEmpty() && isFull()) {
+            fail(Entry::idempotent, stalledFor(YIELD_SECONDS));
         }
     }
 
-    private void failAll(ProduceResult result) {
-        List<Entry> failed = List.copyOf(entries);
-        entries.clear();
-        offsets = 0;
+    private static ProduceResult stalledFor(long seconds) {
+        return ProduceResult.failed(
+                ErrorCode.NOT_ENOUGH_REPLICAS,
+                "no progress for " + seconds + " s: a majority of replicas, or the leader's disk, is stalled");
+    }
+
+    void failAll(ErrorCode error) {
+        yielded = false;
+        if (!entries.isEmpty()) {
+            fail(entry -> true, ProduceResult.failed(error, null));
+        }
+    }
+
+    private void fail(Predicate<Entry> which, ProduceResult result) {
+        List<Entry> failed = entries.stream().filter(which).toList();
+        entries.removeIf(which);
+        failed.forEach(this::uncount);
         for (Entry entry : failed) {
             entry.batch().release();
             entry.done().accept(result);
         }
+    }
+
+    private void uncount(Entry entry) {
+        offsets -= entry.offsets();
+        replica.hold(-entry.bytes());
     }
 
     /** Behind a slow disk each partition may still have one write under way, so the load of the others cannot starve it. */
@@ -144,7 +200,7 @@ final class Backlog {
         drainScheduled = false;
         for (int i = 0; i < MAX_BATCHES_PER_TURN && !entries.isEmpty() && !isFull(); i++) {
             Entry next = entries.remove();
-            offsets -= next.offsets();
+            uncount(next);
             next.append().accept(shard.clock().nanoTime() - next.sinceNanos());
         }
         resume();

@@ -3,6 +3,8 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.config.Durability;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.record.RecordBatch;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +28,11 @@ final class MinInSync {
     private int replicationFactor = Integer.MAX_VALUE;
     private int required = 1;
     private long changedNanos;
+
+    /** Since when producers have waited without an advance of the copies; valid only while {@link #lagging}. */
+    private long laggingSinceNanos;
+
+    private boolean lagging;
 
     MinInSync(Replica replica, Shard shard) {
         this.replica = replica;
@@ -71,26 +78,31 @@ final class MinInSync {
     }
 
     /** Returns a callback that passes the result of a commit to {@code done} once enough replicas hold the batch. */
-    Consumer<ProduceResult> afterCopies(long deadlineNanos, Consumer<ProduceResult> done) {
-        return replica.group().core().requiresMoreThanMajority() ? result -> await(result, deadlineNanos, done) : done;
+    Consumer<ProduceResult> afterCopies(ByteBuf batch, long deadlineNanos, Consumer<ProduceResult> done) {
+        if (!replica.group().core().requiresMoreThanMajority()) {
+            return done;
+        }
+        int bytes = batch.readableBytes();
+        boolean idempotent = new RecordBatch().wrap(batch, batch.readerIndex()).hasProducerId();
+        return result -> await(result, bytes, idempotent, deadlineNanos, done);
     }
 
-    private void await(ProduceResult result, long deadlineNanos, Consumer<ProduceResult> done) {
+    private void await(
+            ProduceResult result, int bytes, boolean idempotent, long deadlineNanos, Consumer<ProduceResult> done) {
         // Replicas hold whole batches, so the first record stands for all.
         long index = result.error() == ErrorCode.NONE ? replica.log().indexOf(result.baseOffset()) : 0;
         if (index <= replica.group().core().copiedIndex()) {
             done.accept(result);
             return;
         }
-        waiting.await(index, deadlineNanos, new Waiters.Wait() {
+        if (!lagging) {
+            lagging = true;
+            laggingSinceNanos = shard.clock().nanoTime();
+        }
+        waiting.await(index, deadlineNanos, new ProduceWait(replica, bytes, idempotent) {
             @Override
-            protected void reached() {
-                done.accept(result);
-            }
-
-            @Override
-            protected void failed(ErrorCode error) {
-                done.accept(ProduceResult.failed(error, null));
+            void ended(ErrorCode error) {
+                done.accept(error == ErrorCode.NONE ? result : ProduceResult.failed(error, null));
             }
         });
         shard.hasWaiters(replica);
@@ -99,6 +111,17 @@ final class MinInSync {
     /** Enough replicas hold the log up to this index. */
     void copied(long index) {
         waiting.advance(index);
+        lagging = !waiting.isEmpty();
+        if (lagging) {
+            laggingSinceNanos = shard.clock().nanoTime();
+        }
+    }
+
+    /** Has idempotent producers retry if the copies make no progress; see {@link Backlog#YIELD_SECONDS}. */
+    void expireEarly(long nowNanos) {
+        if (lagging && Backlog.mustYield(laggingSinceNanos, nowNanos)) {
+            waiting.expireEarly();
+        }
     }
 
     /** Fails the waits that timed out or that too few replicas are left for; returns whether any remain. */

@@ -379,8 +379,12 @@ public final class Replica extends ReplicaView {
         }
     }
 
-    /** Ends waits that have taken too long; false when nobody waits any more. */
-    boolean expireWaiters(long nowNanos) {
+    /** Ends waits that have taken too long, some of them early if others need their memory; false when nobody waits any more. */
+    boolean expireWaiters(long nowNanos, boolean budgetExhausted) {
+        if (budgetExhausted && heldBytes() > 0) {
+            backlog.expireEarly(appender.commits(), nowNanos);
+            minInSync.expireEarly(nowNanos);
+        }
         boolean backlogged = backlog.expire();
         appender.commits().expire(nowNanos);
         reads.expire(nowNanos);

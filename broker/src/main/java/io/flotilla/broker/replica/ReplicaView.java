@@ -45,6 +45,8 @@ public abstract class ReplicaView implements LedPartition {
 
     volatile boolean closed;
 
+    private volatile long heldBytes;
+
     ReplicaView(PartitionId id, String name, Shard shard, LogDirectory directory) {
         this.id = id;
         this.name = name;
@@ -149,6 +151,17 @@ public abstract class ReplicaView implements LedPartition {
     /** The size of its segments, as of a few seconds ago. */
     public final long sizeBytes() {
         return sizeBytes;
+    }
+
+    /** The bytes of the batches whose writers wait for an answer. */
+    public final long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Counts more held bytes, or fewer if negative. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes
+    final void hold(long change) {
+        heldBytes += change;
     }
 
     /** The counters that it shares with its topic's other replicas on this broker. */

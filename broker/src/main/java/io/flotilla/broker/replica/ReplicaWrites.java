@@ -45,7 +45,11 @@ final class ReplicaWrites {
     /** See {@link Replica#produce(ByteBuf, VerificationGuard, Acks, long, Consumer)}. */
     void produce(ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
         if (mustWait(batch)) {
-            enqueue(batch, waitedNanos -> produceNow(batch, guard, acks, deadlineNanos + waitedNanos, done), done);
+            enqueue(
+                    batch,
+                    hasProducerId(batch),
+                    waitedNanos -> produceNow(batch, guard, acks, deadlineNanos + waitedNanos, done),
+                    done);
         } else {
             produceNow(batch, guard, acks, deadlineNanos, done);
         }
@@ -67,7 +71,7 @@ final class ReplicaWrites {
             }
         };
         if (mustWait(batch)) {
-            enqueue(batch, append, done);
+            enqueue(batch, false, append, done);
         } else {
             append.accept(0);
         }
@@ -86,7 +90,11 @@ final class ReplicaWrites {
             }
         };
         if (mustWait(batch)) {
-            enqueue(batch, waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done), done);
+            enqueue(
+                    batch,
+                    false,
+                    waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done),
+                    done);
         } else {
             appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done);
         }
@@ -103,8 +111,12 @@ final class ReplicaWrites {
                                         .isTransactional()));
     }
 
-    private void enqueue(ByteBuf batch, LongConsumer append, Consumer<ProduceResult> done) {
-        backlog.add(batch, append, done);
+    private static boolean hasProducerId(ByteBuf batch) {
+        return new RecordBatch().wrap(batch, batch.readerIndex()).hasProducerId();
+    }
+
+    private void enqueue(ByteBuf batch, boolean idempotent, LongConsumer append, Consumer<ProduceResult> done) {
+        backlog.add(batch, idempotent, append, done);
         backlog.resume();
     }
 
@@ -127,7 +139,7 @@ final class ReplicaWrites {
                 guard,
                 acks,
                 deadlineNanos,
-                acks == Acks.ALL ? minInSync.afterCopies(deadlineNanos, done) : done);
+                acks == Acks.ALL ? minInSync.afterCopies(batch, deadlineNanos, done) : done);
     }
 
     /** Appends if this replica still leads; {@code guard} is null for the broker's own batches. */

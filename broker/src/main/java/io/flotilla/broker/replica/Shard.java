@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,9 @@ public final class Shard {
 
     private long lastLogUpkeep;
     private boolean stopped;
+
+    /** Set from any thread. */
+    volatile BooleanSupplier budgetExhausted = () -> false;
 
     /** Told what other brokers must know of a replica. Any thread. */
     interface LeaderSink {
@@ -206,9 +210,11 @@ public final class Shard {
         long now = clock.nanoTime();
         if (ticks % TICKS_PER_UPKEEP == 0) {
             host.sendCommitNotices();
+            // Asked once, so that all stalled partitions give their memory back together.
+            boolean exhausted = budgetExhausted.getAsBoolean();
             // Who is told may wait anew, here or elsewhere.
             List.copyOf(waited).forEach(replica -> {
-                if (!replica.expireWaiters(now)) {
+                if (!replica.expireWaiters(now, exhausted)) {
                     waited.remove(replica);
                 }
             });

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +116,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
 
     public ReplicaMetrics metrics() {
         return metrics;
+    }
+
+    /** While the supplier returns true, stalled partitions give request memory back early. It is called on every loop. */
+    public void watchRequestBudget(BooleanSupplier exhausted) {
+        shards.forEach(shard -> shard.budgetExhausted = exhausted);
     }
 
     /** Begins to beat and to listen. */

@@ -28,6 +28,11 @@ public final class Waiters {
             return true;
         }
 
+        /** Whether {@link #expireEarly} ends it. */
+        boolean mayEndEarly() {
+            return false;
+        }
+
         /** Gives up; neither of the above will be called. Does nothing when the wait is over. */
         public final void cancel() {
             if (owner != null) {
@@ -72,6 +77,11 @@ public final class Waiters {
     /** Ends the waits whose time is over with {@code REQUEST_TIMED_OUT}. */
     void expire(long nowNanos) {
         end(wait -> nowNanos - wait.deadlineNanos >= 0 && wait.mayExpire(), ErrorCode.REQUEST_TIMED_OUT);
+    }
+
+    /** Ends the waits that allow it with {@code REQUEST_TIMED_OUT}, before their time is over. */
+    void expireEarly() {
+        end(Wait::mayEndEarly, ErrorCode.REQUEST_TIMED_OUT);
     }
 
     /** Ends all waits there are at this moment. */

@@ -23,6 +23,7 @@ public final class Dispatcher {
     private final Quotas quotas;
     private final Clock clock;
     private final RequestBudget budget;
+    private final UnsentResponses unsent;
     private final AtomicLong connections = new AtomicLong();
 
     /** Creates a dispatcher without quotas. */
@@ -44,6 +45,7 @@ public final class Dispatcher {
         this.forwarder = forwarder;
         this.clock = clock;
         this.budget = new RequestBudget(limits.maxBytes());
+        this.unsent = new UnsentResponses(limits.maxBytes() / 2);
         metrics.requestBytesInFlight.follow(budget::used);
     }
 
@@ -67,6 +69,15 @@ public final class Dispatcher {
     /** A handler for the requests of another broker, which may use the private APIs too and is not held back by limits. */
     public ConnectionHandler peer() {
         return new KafkaConnection(this, RequestLimits.unlimited(), true, "");
+    }
+
+    /** Whether unanswered requests hold all of {@code queued.max.request.bytes}, so that large produces wait. */
+    public boolean isBudgetExhausted() {
+        return budget.exhausted();
+    }
+
+    UnsentResponses unsent() {
+        return unsent;
     }
 
     HandlerTable table() {

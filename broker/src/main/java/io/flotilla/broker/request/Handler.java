@@ -56,6 +56,11 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
      */
     CompletableFuture<R> handle(RequestContext context, Q request);
 
+    /** The most bytes of unanswered batches that any partition of a produce holds. The request is not authorized yet. */
+    default long heldBytes(Q request) {
+        return 0;
+    }
+
     /** A connection has closed, whether or not it used this API. Called on its loop; its last requests may still be running. */
     default void disconnected(long connectionId) {}
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * One connection's conversation. A client's requests take effect in the order it sent them, as in Kafka: each starts when the earlier ones
  * are answered, except that consecutive produces run together, because they reach each partition in order anyway. Responses leave in the
  * same order. Nothing more is read while a request waits for its turn, past a limit or a quota, or while the client does not take its responses.
- * Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
+ * {@link ProduceAdmission} decides when a produce is read. Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
  */
 final class KafkaConnection implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
@@ -39,14 +39,17 @@ final class KafkaConnection implements ConnectionHandler {
     private final Deque<Waiting> waiting = new ArrayDeque<>(1);
 
     private Connection connection;
+    private ProduceAdmission admission;
     private String clientAddress;
     /** Requests that have started and have no answer: any number of produces, or one other request. */
     private int running;
 
     private boolean producing;
     private long bytesInFlight;
+    /** What {@link UnsentResponses} counts for this connection; 0 while it is writable. */
+    private long unsentBytes;
+
     private boolean reading = true;
-    private boolean waitingForBudget;
     private boolean closed;
     private Principal principal;
     private boolean paused;
@@ -71,6 +74,11 @@ final class KafkaConnection implements ConnectionHandler {
     public void opened(Connection connection) {
         this.connection = connection;
         throttle.opened(connection.loop());
+        admission = new ProduceAdmission(
+                dispatcher.budget(), limits.guaranteedBytes(), connection.loop(), this::adjustReading);
+        if (!peer) {
+            connection.setAdmission(admission);
+        }
         String remote = connection.remoteAddress();
         this.clientAddress = remote.substring(0, remote.lastIndexOf(':'));
     }
@@ -83,12 +91,15 @@ final class KafkaConnection implements ConnectionHandler {
         } catch (MalformedMessageException e) {
             refuse(frame, "a malformed request: " + e.getMessage());
         } finally {
+            // Only now, when the budget counts the request itself, may its reservation go.
+            admission.arrived();
             throttle.endWork();
         }
     }
 
     @Override
     public void writable(Connection connection) {
+        releaseUnsent();
         startWaiting();
     }
 
@@ -96,6 +107,10 @@ final class KafkaConnection implements ConnectionHandler {
     public void closed(Connection connection, Closed why) {
         closed = true;
         throttle.closed();
+        if (admission != null) { // Null if the connection never opened.
+            admission.closed();
+        }
+        releaseUnsent();
         LOG.debug("Connection {} with {} ended: {}", id, clientAddress, why.detail());
         startWaiting();
         dispatcher.table().disconnected(id);
@@ -157,7 +172,8 @@ final class KafkaConnection implements ConnectionHandler {
                 false,
                 listener,
                 principal,
-                Permissions.ALL);
+                Permissions.ALL,
+                dispatcher.unsent().maxFetchBytes());
     }
 
     private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {
@@ -197,8 +213,7 @@ final class KafkaConnection implements ConnectionHandler {
         running++;
         producing = exchange.isProduce();
         throttle.started(context, request, exchange.frameBytes());
-        // Not counted while it waits: records behind a long poll would stop all other connections for as long.
-        dispatcher.budget().take(exchange.keptBytes());
+        admission.started(exchange, request);
         if (closed && exchange.isFetch()) {
             finish(exchange, new Reply.None(), null);
         } else {
@@ -215,6 +230,7 @@ final class KafkaConnection implements ConnectionHandler {
         inFlight.add(exchange);
         bytesInFlight += frameBytes;
         running++;
+        admission.started(exchange, null);
         route.metrics().failed();
         finish(exchange, Reply.of(ApiVersionsHandler.unsupportedVersion()), null);
     }
@@ -240,7 +256,7 @@ final class KafkaConnection implements ConnectionHandler {
         while (!inFlight.isEmpty() && inFlight.peek().answered()) {
             send(inFlight.poll());
         }
-        dispatcher.budget().give(exchange.keptBytes());
+        admission.answered(exchange);
         if (whenIdle != null && inFlight.isEmpty()) {
             connection.loop().execute(whenIdle);
             whenIdle = null;
@@ -253,7 +269,7 @@ final class KafkaConnection implements ConnectionHandler {
         try {
             ByteBuf response = exchange.encode(connection.allocator());
             if (response != null) {
-                connection.send(response);
+                sendCounted(response);
             } else if (exchange.reply() instanceof Reply.Close close) {
                 logThrottle.log(
                         LOG.atInfo(), "Closing the connection with {}: {}", connection.remoteAddress(), close.reason());
@@ -264,6 +280,24 @@ final class KafkaConnection implements ConnectionHandler {
             abandon(e);
         } finally {
             throttle.endWork();
+        }
+    }
+
+    /** Small responses are not counted: the connection stops reading before they add up to much. */
+    private void sendCounted(ByteBuf response) {
+        boolean large = !peer && !closed && response.readableBytes() > UnsentResponses.SMALL_FETCH_BYTES;
+        int bytes = large ? connection.memoryBytes(response) : 0;
+        connection.send(response);
+        if (bytes > 0 && !connection.isWritable()) {
+            unsentBytes += bytes;
+            dispatcher.unsent().add(bytes);
+        }
+    }
+
+    private void releaseUnsent() {
+        if (unsentBytes > 0) {
+            dispatcher.unsent().add(-unsentBytes);
+            unsentBytes = 0;
         }
     }
 
@@ -283,27 +317,20 @@ final class KafkaConnection implements ConnectionHandler {
     }
 
     private void adjustReading() {
-        boolean exhausted = !peer && dispatcher.budget().exhausted();
-        boolean wanted = !exhausted
+        if (closed) {
+            return;
+        }
+        boolean wanted = !admission.isWaiting()
                 && !paused
                 && waiting.isEmpty()
                 && !throttle.isMuted()
                 && inFlight.size() < limits.maxRequests()
                 && bytesInFlight < limits.maxConnectionBytes()
                 && (peer || connection.isWritable());
-        if (wanted != reading && !closed) {
+        if (wanted != reading) {
             reading = wanted;
             connection.setReading(wanted);
         }
-        if (exhausted && !waitingForBudget && !closed) {
-            waitingForBudget = true;
-            dispatcher.budget().whenAvailable(() -> onLoop(this::budgetAvailable));
-        }
-    }
-
-    private void budgetAvailable() {
-        waitingForBudget = false;
-        adjustReading();
     }
 
     private void onLoop(Runnable task) {

@@ -3,25 +3,47 @@ package io.flotilla.broker.request;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
 
-/** Bytes of requests in flight over all connections, and who waits for them to become fewer. Thread-safe. */
+/** Bytes of requests in flight over all connections, and the connections that wait for some, in order. Thread-safe. */
+@NullMarked
 final class RequestBudget {
+    private static final int PARTITION_SHARES = 8;
+
+    private record Claim(long bytes, Runnable granted) {}
+
     private final long limit;
     private final AtomicLong used = new AtomicLong();
-    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Claim> waiting = new ConcurrentLinkedQueue<>();
 
     RequestBudget(long limit) {
         this.limit = limit;
     }
 
-    /** Counts bytes that are here already, so this may go over the limit. */
+    /** Counts bytes without asking, so this may go over the limit. */
     void take(long bytes) {
         used.addAndGet(bytes);
     }
 
+    /** Counts bytes if any are left and nobody waits for them. */
+    boolean tryTake(long bytes) {
+        if (exhausted() || !waiting.isEmpty()) {
+            return false;
+        }
+        take(bytes);
+        return true;
+    }
+
+    /** Counts bytes as soon as any are left, after those who wait already. Then runs the task, on any thread. */
+    void takeWhenAvailable(long bytes, Runnable granted) {
+        waiting.add(new Claim(bytes, granted));
+        // Bytes given back before the claim was added woke nobody.
+        grant();
+    }
+
     void give(long bytes) {
         if (used.addAndGet(-bytes) < limit) {
-            wake();
+            grant();
         }
     }
 
@@ -29,28 +51,27 @@ final class RequestBudget {
         return used.get() >= limit;
     }
 
+    boolean isHalfUsed() {
+        return used.get() >= limit / 2;
+    }
+
+    /** The bytes that one partition may hold before its producers are limited to one request each. */
+    long partitionShare() {
+        return limit / PARTITION_SHARES;
+    }
+
     long used() {
         return used.get();
     }
 
-    /** Runs the task once when bytes are left, at once if they are; on any thread. */
-    void whenAvailable(Runnable task) {
-        waiting.add(task);
-        // Bytes given back before the task was added woke nobody.
-        if (!exhausted()) {
-            wake();
-        }
-    }
-
-    private void wake() {
-        // A task may use up what is left, or come back because another thread did: whoever gives bytes back next goes
-        // on.
+    private void grant() {
         while (!exhausted()) {
-            Runnable task = waiting.poll();
-            if (task == null) {
+            Claim next = waiting.poll();
+            if (next == null) {
                 return;
             }
-            task.run();
+            take(next.bytes());
+            next.granted().run();
         }
     }
 }

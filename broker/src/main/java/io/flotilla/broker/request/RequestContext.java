@@ -19,6 +19,7 @@ import io.flotilla.wire.frame.ApiKey;
  * @param listener the name of the listener that the client connected to; empty if another broker sent the request
  * @param principal who sent the request; for a forwarded one, the client
  * @param permissions what the principal may do; the dispatcher narrows them before a handler runs
+ * @param maxFetchBytes the most bytes of records that the broker has memory for in the response, apart from its first batch
  */
 public record RequestContext(
         EventLoop loop,
@@ -30,7 +31,8 @@ public record RequestContext(
         boolean forwarded,
         String listener,
         Principal principal,
-        Permissions permissions) {
+        Permissions permissions,
+        int maxFetchBytes) {
 
     /** The context of a request that came through no listener for clients, from an anonymous sender. */
     public RequestContext(
@@ -51,7 +53,8 @@ public record RequestContext(
                 forwarded,
                 "",
                 Principal.ANONYMOUS,
-                Permissions.ALL);
+                Permissions.ALL,
+                Integer.MAX_VALUE);
     }
 
     /** Returns this context with another sender. */
@@ -66,7 +69,8 @@ public record RequestContext(
                 forwarded,
                 listener,
                 sender,
-                permissions);
+                permissions,
+                maxFetchBytes);
     }
 
     /** The sender, as the audit log names it. */
@@ -90,6 +94,7 @@ public record RequestContext(
                 forwarded,
                 listener,
                 principal,
-                narrowed);
+                narrowed,
+                maxFetchBytes);
     }
 }

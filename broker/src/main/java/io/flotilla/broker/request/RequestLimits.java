@@ -1,20 +1,23 @@
 package io.flotilla.broker.request;
 
 /**
- * How much a broker takes on before it stops reading from its clients.
+ * How much a broker takes on before it stops reading records from its clients. The request that reaches a limit may exceed it.
  *
  * @param maxRequests most requests of one connection that are not answered yet
  * @param maxConnectionBytes most bytes of one connection's requests that are not answered yet
- * @param maxBytes most bytes of all connections' requests that are kept in memory until they are answered. Like the one above it
- *     may be exceeded by the one request that reaches it
+ * @param maxBytes most bytes of all connections' requests that are kept in memory until they are answered
+ * @param guaranteedBytes bytes of unanswered produces that each connection may have, whatever the others hold
  */
-public record RequestLimits(int maxRequests, long maxConnectionBytes, long maxBytes) {
+public record RequestLimits(int maxRequests, long maxConnectionBytes, long maxBytes, int guaranteedBytes) {
     private static final int DEFAULT_REQUESTS = 128;
     private static final long DEFAULT_CONNECTION_BYTES = 16L << 20;
 
+    /** The size of one read from a socket, which a connection can hold in any case. */
+    private static final int DEFAULT_GUARANTEED_BYTES = 64 << 10;
+
     /** The defaults for one connection, under a limit for all of them. */
     public static RequestLimits of(long maxBytes) {
-        return new RequestLimits(DEFAULT_REQUESTS, DEFAULT_CONNECTION_BYTES, maxBytes);
+        return new RequestLimits(DEFAULT_REQUESTS, DEFAULT_CONNECTION_BYTES, maxBytes, DEFAULT_GUARANTEED_BYTES);
     }
 
     /**
@@ -22,6 +25,6 @@ public record RequestLimits(int maxRequests, long maxConnectionBytes, long maxBy
      * client's request, and limit themselves.
      */
     static RequestLimits unlimited() {
-        return new RequestLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+        return new RequestLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 }

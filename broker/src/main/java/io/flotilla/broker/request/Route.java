@@ -68,6 +68,10 @@ public final class Route {
         return gatekeeper.pass(handler, access, context, request);
     }
 
+    long heldBytes(ApiMessage request) {
+        return handler.heldBytes(request);
+    }
+
     void disconnected(long connectionId) {
         handler.disconnected(connectionId);
     }

@@ -184,7 +184,9 @@ class FilePartsTest {
     @MethodSource("transports")
     void whatIsNotTakenFillsTheConnection(NettyTransport transport) throws IOException {
         connect(transport);
-        connection.send(frame(memory(1), fileBytes(0, FILE_BYTES)));
+        ByteBuf frame = frame(memory(1), fileBytes(0, FILE_BYTES));
+        assertThat(connection.memoryBytes(frame)).isEqualTo(1);
+        connection.send(frame);
         Await.until("not writable", () -> !connection.isWritable());
         assertThat(connection.pendingBytes()).isGreaterThan(FILE_BYTES / 2);
         assertThat(received()).isEqualTo(joined(new byte[] {1}, CONTENT));

@@ -8,6 +8,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.ProduceResponse;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -83,23 +84,115 @@ class BackpressureTest extends DispatcherFixture {
     }
 
     @Test
-    void reachingTheBytesOfAllConnectionsStopsThemAllAndNoneIsForgotten() {
-        TestConnection second = connect();
-        TestConnection third = connect();
-        client.request(produce(9_900), VERSION, 1);
-        second.request(produce(11_000), VERSION, 1);
-        assertThat(second.isReading()).isFalse();
-        // Stops with its own first request, having nothing to wait for itself.
-        third.request(heartbeat("g"), VERSION, 1);
-        heartbeats.answer(0, answer(ErrorCode.NONE));
+    void anExhaustedBudgetLeavesLargeProducesInTheirSocketsAndAdmitsThemInOrder() {
+        client.request(produce(40_000), VERSION, 1);
+        List<TestConnection> others = List.of(connect(), connect(), connect(), connect());
+        others.forEach(other -> other.request(produce(25_000), VERSION, 1));
+        others.get(0).drop();
+        assertThat(produces.asked).hasSize(1);
+
+        produces.answer(0, null);
         loop.run();
-        third.request(heartbeat("g"), VERSION, 2);
-        assertThat(third.unread()).isEqualTo(1);
+        assertThat(others).map(TestConnection::unread).containsExactly(0, 0, 0, 1);
         produces.answer(1, null);
         loop.run();
-        assertThat(third.unread()).isZero();
-        assertThat(second.isReading()).isTrue();
-        assertThat(client.isReading()).isTrue();
+        assertThat(others.get(3).unread()).isZero();
+        produces.asked.forEach(asked -> asked.answer().complete(null));
+        loop.run();
+        assertThat(dispatcher.budget().used()).isZero();
+    }
+
+    @Test
+    void anExhaustedBudgetDelaysNeitherOtherRequestsNorSmallProduces() {
+        client.request(produce(40_000), VERSION, 1);
+        TestConnection bystander = connect();
+        for (int i = 0; i < 3; i++) {
+            bystander.request(heartbeat("g".repeat(5_000)), VERSION, i);
+            heartbeats.answer(i, answer(ErrorCode.NONE));
+            loop.run();
+        }
+        for (int i = 3; i < 6; i++) {
+            bystander.request(produce(400), VERSION, i);
+        }
+        assertThat(produces.asked)
+                .as("two of the three fit the guaranteed bytes")
+                .hasSize(3);
+        produces.answer(1, null);
+        loop.run();
+        assertThat(bystander.unread()).isZero();
+    }
+
+    @Test
+    void theSecondHalfOfTheBudgetIsForConnectionsThatHoldNothing() {
+        client.request(produce(2_000), VERSION, 1);
+        connect().request(produce(20_000), VERSION, 1);
+        client.request(produce(2_000), VERSION, 2);
+        connect().request(produce(2_000), VERSION, 1);
+        assertThat(client.unread()).isEqualTo(1);
+        assertThat(produces.asked).hasSize(3);
+        produces.answer(0, null);
+        loop.run();
+        assertThat(client.unread()).isZero();
+    }
+
+    @Test
+    void aPartitionAboveItsShareLimitsOnlyItsOwnProducersToOneRequest() {
+        produces.heldBytes = 6_000;
+        client.request(produce(6_000), VERSION, 1);
+        client.request(produce(2_000), VERSION, 2);
+        assertThat(client.unread()).isEqualTo(1);
+
+        produces.heldBytes = 0;
+        TestConnection bystander = connect();
+        bystander.request(produce(2_000), VERSION, 1);
+        bystander.request(produce(2_000), VERSION, 2);
+        assertThat(bystander.unread()).isZero();
+        produces.answer(0, null);
+        loop.run();
+        assertThat(client.unread()).isZero();
+    }
+
+    @Test
+    void aClientThatAnnouncesAProduceAndSendsNothingLosesItsReservation() {
+        connect().announceProduce(40_000);
+        client.request(produce(2_000), VERSION, 1);
+        assertThat(produces.asked).isEmpty();
+        loop.advance(2 * ProduceAdmission.RESERVATION_PERIOD_MS);
+        assertThat(produces.asked).hasSize(1);
+    }
+
+    @Test
+    void fetchesShrinkWhileClientsLeaveLargeResponsesUnread() {
+        TestConnection leaving = connect();
+        for (TestConnection stuck : List.of(client, leaving)) {
+            stuck.request(FetchRequest.builder().build(), 12, 1);
+        }
+        for (int i = 0; i < 2; i++) {
+            connections.get(i).setWritable(false);
+            fetches.answer(i, fetched(UnsentResponses.SMALL_FETCH_BYTES));
+            loop.run();
+        }
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(UnsentResponses.SMALL_FETCH_BYTES);
+        client.setWritable(true);
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(UnsentResponses.SMALL_FETCH_BYTES);
+        leaving.drop();
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(Integer.MAX_VALUE);
+    }
+
+    private static FetchResponse fetched(int bytes) {
+        FetchResponse.Partition partition = FetchResponse.Partition.builder()
+                .records(Unpooled.wrappedBuffer(new byte[bytes]))
+                .build();
+        return FetchResponse.builder()
+                .responses(List.of(FetchResponse.Topic.builder()
+                        .partitions(List.of(partition))
+                        .build()))
+                .build();
+    }
+
+    private int maxBytesOfAnotherFetch() {
+        connect().request(FetchRequest.builder().build(), 12, 1);
+        return fetches.asked(fetches.asked.size() - 1).context().maxFetchBytes();
     }
 
     @Test
@@ -116,7 +209,7 @@ class BackpressureTest extends DispatcherFixture {
 
     @Test
     void aBrokersRequestsAreReadHoweverMuchIsInFlight() {
-        client.request(produce(25_000), VERSION, 1);
+        client.request(produce(45_000), VERSION, 1);
         TestConnection broker = new TestConnection(loop, dispatcher.peer());
         connections.add(broker);
         for (int i = 0; i < 2 * LIMITS.maxRequests(); i++) {

@@ -15,18 +15,15 @@ class RequestBudgetTest {
     void nobodyWaitsForBytesThatAreThereAlready() {
         budget.take(10);
         budget.give(10);
-        budget.whenAvailable(() -> woken.add("a"));
+        budget.takeWhenAvailable(1, () -> woken.add("a"));
         assertThat(woken).containsExactly("a");
     }
 
     @Test
     void whoUsesUpWhatIsLeftLeavesTheOthersWaitingForMore() {
         budget.take(10);
-        budget.whenAvailable(() -> {
-            woken.add("a");
-            budget.take(10);
-        });
-        budget.whenAvailable(() -> woken.add("b"));
+        budget.takeWhenAvailable(10, () -> woken.add("a"));
+        budget.takeWhenAvailable(1, () -> woken.add("b"));
         budget.give(1);
         assertThat(woken).containsExactly("a");
         budget.give(10);

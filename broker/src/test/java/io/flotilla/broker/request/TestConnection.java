@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.ApiMessage;
@@ -22,6 +23,7 @@ public final class TestConnection implements Connection {
     private final ConnectionHandler handler;
     private final Queue<ByteBuf> sent = new ArrayDeque<>();
     private final Queue<ByteBuf> waiting = new ArrayDeque<>();
+    private FrameAdmission admission = (frameBytes, apiKey) -> true;
     private boolean writable = true;
     private boolean reading = true;
     private boolean closed;
@@ -47,10 +49,21 @@ public final class TestConnection implements Connection {
 
     private void deliver() {
         loop.execute(() -> {
-            while (reading && !closed && !waiting.isEmpty()) {
+            while (reading && !closed && !waiting.isEmpty() && admits(waiting.element())) {
                 handler.frame(this, waiting.poll());
             }
         });
+        loop.run();
+    }
+
+    private boolean admits(ByteBuf frame) {
+        return frame.readableBytes() < Short.BYTES
+                || admission.admits(frame.readableBytes(), frame.getShort(frame.readerIndex()));
+    }
+
+    /** The client sends the first bytes of a produce, and never the rest. */
+    void announceProduce(int bytes) {
+        loop.execute(() -> admission.admits(bytes, ApiKey.PRODUCE.number()));
         loop.run();
     }
 
@@ -152,6 +165,11 @@ public final class TestConnection implements Connection {
         if (reading) {
             loop.execute(this::deliver);
         }
+    }
+
+    @Override
+    public void setAdmission(FrameAdmission admission) {
+        this.admission = admission;
     }
 
     @Override

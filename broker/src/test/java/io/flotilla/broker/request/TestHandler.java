@@ -20,6 +20,9 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
     /** Thrown at whoever asks, unless it is null. */
     Error thrown;
 
+    /** What the partitions of every produce hold. */
+    long heldBytes;
+
     TestHandler(ApiKey api, boolean onController, Function<ErrorCode, R> error) {
         this.api = api;
         this.onController = onController;
@@ -56,6 +59,11 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
         CompletableFuture<R> answer = new CompletableFuture<>();
         asked.add(new Asked<>(context, request, answer));
         return answer;
+    }
+
+    @Override
+    public long heldBytes(Q request) {
+        return heldBytes;
     }
 
     @Override

@@ -17,6 +17,9 @@ public final class Tail {
     /** What is not committed is held up to this, for followers that still need it. */
     private static final int MOST_UNCOMMITTED_BYTES = 8 << 20;
 
+    /** Past this all tails of the directory hold only what is not durable: many stalled partitions would take all memory. */
+    static final long MAX_SHARED_BYTES = 256L << 20;
+
     /** Bytes held by all tails of the directory. */
     private final AtomicLong shared;
 
@@ -87,8 +90,9 @@ public final class Tail {
      * @param wantedCommitted bytes to hold of what is committed
      */
     public void trim(long durableIndex, long committedIndex, long wantedCommitted) {
+        long wantedUncommitted = shared.get() > MAX_SHARED_BYTES ? 0 : MOST_UNCOMMITTED_BYTES;
         while (size > 0 && get(0).lastIndex() <= durableIndex) {
-            long wanted = get(0).lastIndex() <= committedIndex ? wantedCommitted : MOST_UNCOMMITTED_BYTES;
+            long wanted = get(0).lastIndex() <= committedIndex ? wantedCommitted : wantedUncommitted;
             if (bytes <= wanted) {
                 return;
             }

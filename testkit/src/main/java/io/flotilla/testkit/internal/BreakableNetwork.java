@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.TlsContext;
@@ -185,6 +186,16 @@ final class BreakableNetwork implements Network {
         @Override
         public void setReading(boolean reading) {
             real.setReading(reading);
+        }
+
+        @Override
+        public void setAdmission(FrameAdmission admission) {
+            real.setAdmission(admission);
+        }
+
+        @Override
+        public int memoryBytes(ByteBuf frame) {
+            return real.memoryBytes(frame);
         }
 
         @Override

@@ -73,7 +73,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             // One batch is sent in any case, unless the client is over its quota: then it only learns how long to
             // pause.
             int maxBytes = Math.min(
-                    Math.max(1, Math.min(request.maxBytes(), fetchMaxBytes)),
+                    Math.max(1, Math.min(request.maxBytes(), Math.min(fetchMaxBytes, context.maxFetchBytes()))),
                     quotas.fetchBytes(context.principal(), context.clientId()));
             Fetch.Limits limits = new Fetch.Limits(
                     Math.min(request.minBytes(), maxBytes),

@@ -152,6 +152,21 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         }
     }
 
+    @Override
+    public long heldBytes(ProduceRequest request) {
+        MetadataImage image = partitions.image();
+        long most = 0;
+        for (ProduceRequest.Topic topic : request.topicData()) {
+            TopicInfo info = Partitions.topic(image, topic.name(), topic.topicId());
+            for (ProduceRequest.Partition partition : topic.partitionData()) {
+                Replica replica =
+                        partitions.find(info, false, partition.index()).replica();
+                most = Math.max(most, replica == null ? 0 : replica.heldBytes());
+            }
+        }
+        return most;
+    }
+
     /** What is wrong with the records, or null. */
     private ProduceResult check(RequestContext context, String transactionalId, ByteBuf records, Replica replica) {
         if (records == null) {

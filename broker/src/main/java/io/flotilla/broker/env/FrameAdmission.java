@@ -1,0 +1,16 @@
+package io.flotilla.broker.env;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Decides from the first bytes of a frame whether the connection may read the rest now. Called on the connection's loop. */
+@NullMarked
+public interface FrameAdmission {
+    /**
+     * May be called many times for one frame. An implementation that returns false has {@linkplain Connection#setReading stopped reading},
+     * and is asked again after it resumes. The frames that arrive with a connection's end are delivered without this call.
+     *
+     * @param frameBytes the frame's length
+     * @param apiKey the frame's first two bytes
+     */
+    boolean admits(int frameBytes, short apiKey);
+}

@@ -1,0 +1,31 @@
+package io.flotilla.broker.request;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The memory of responses that wait for slow clients, over all connections. Past the limit fetches return little, so that consumers who
+ * never read cannot take the memory that producers and replication need. Thread-safe.
+ */
+@NullMarked
+final class UnsentResponses {
+    /** About one batch, which a fetch returns in any case. */
+    static final int SMALL_FETCH_BYTES = 1 << 20;
+
+    private final long limit;
+    private final AtomicLong bytes = new AtomicLong();
+
+    UnsentResponses(long limit) {
+        this.limit = limit;
+    }
+
+    /** Counts more bytes, or fewer if negative. */
+    void add(long change) {
+        bytes.addAndGet(change);
+    }
+
+    /** The most bytes of records that a fetch may return now. */
+    int maxFetchBytes() {
+        return bytes.get() < limit ? Integer.MAX_VALUE : SMALL_FETCH_BYTES;
+    }
+}

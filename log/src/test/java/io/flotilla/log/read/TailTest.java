@@ -1,0 +1,24 @@
+package io.flotilla.log.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class TailTest {
+    @Test
+    void aStalledPartitionKeepsItsDurableEntriesOnlyWhileTheDirectoryHasMemoryForThem() {
+        AtomicLong shared = new AtomicLong();
+        Tail tail = new Tail(shared);
+        for (long index = 1; index <= 3; index++) {
+            tail.add(null, index * 100, Unpooled.wrappedBuffer(new byte[100]), index, index, 1);
+        }
+        tail.trim(2, 0, 0);
+        assertThat(tail.firstIndex()).isEqualTo(1);
+
+        shared.addAndGet(Tail.MAX_SHARED_BYTES);
+        tail.trim(2, 0, 0);
+        assertThat(tail.firstIndex()).isEqualTo(3);
+    }
+}
