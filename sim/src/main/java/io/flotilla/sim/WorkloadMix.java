@@ -30,6 +30,9 @@ record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean s
     /** Returns the broker properties that these workloads need. */
     Map<String, String> properties() {
         Map<String, String> properties = new TreeMap<>(StreamsWorkload.PROPERTIES);
+        if (flood) {
+            properties.putAll(FloodWorkload.PROPERTIES);
+        }
         return properties;
     }
 
