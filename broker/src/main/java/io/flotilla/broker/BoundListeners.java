@@ -7,6 +7,7 @@ import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.peer.PeerLinks;
+import io.flotilla.broker.request.AddressTickets;
 import io.flotilla.broker.request.Dispatcher;
 import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.broker.security.authn.Authenticators;
@@ -46,6 +47,7 @@ final class BoundListeners {
             Dispatcher dispatcher,
             PeerLinks peers,
             Authenticators authenticators,
+            AddressTickets tickets,
             Function<ListenerConfig, @Nullable ListenerSecurity> securityOf)
             throws IOException {
         BoundListeners bound =
@@ -54,7 +56,7 @@ final class BoundListeners {
         try {
             for (ListenerConfig listener : config.listeners().all()) {
                 InetSocketAddress address = socketAddress(listener.bind());
-                Supplier<ConnectionHandler> handlers = handlers(listener, dispatcher, peers, authenticators);
+                Supplier<ConnectionHandler> handlers = handlers(listener, dispatcher, peers, authenticators, tickets);
                 ListenerSecurity security = securityOf.apply(listener);
                 Network.Listener socket = security == null
                         ? network.listen(address, maxRequestBytes, handlers)
@@ -85,12 +87,16 @@ final class BoundListeners {
     }
 
     private static Supplier<ConnectionHandler> handlers(
-            ListenerConfig listener, Dispatcher dispatcher, PeerLinks peers, Authenticators authenticators) {
+            ListenerConfig listener,
+            Dispatcher dispatcher,
+            PeerLinks peers,
+            Authenticators authenticators,
+            AddressTickets tickets) {
         if (!listener.servesClients()) {
             return () -> peers.acceptBrokersOnly(listener.name(), dispatcher::peer);
         }
         Authenticator authenticator = authenticators.open(listener.settings());
-        Supplier<ConnectionHandler> clients = () -> dispatcher.client(authenticator);
+        Supplier<ConnectionHandler> clients = () -> dispatcher.client(authenticator, tickets);
         return listener.servesBrokers() ? () -> peers.accept(clients, dispatcher::peer) : clients;
     }
 

@@ -22,6 +22,7 @@ import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.wire.message.AddressTicketResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -319,6 +320,11 @@ public final class Broker {
     /** The cluster as this broker knows it. Any thread. */
     public MetadataImage image() {
         return parts.metadata().image();
+    }
+
+    /** Has the broker that issued a ticket treat its connection as coming from an IP address; for the console. Any thread. */
+    public CompletableFuture<Void> vouchForAddress(AddressTicketResponse ticket, String address, long timeoutMs) {
+        return listener.tickets().vouch(ticket, address, timeoutMs);
     }
 
     HandlerTable handlers() {

@@ -11,13 +11,16 @@ import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.TlsContext;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.peer.PeerSecurity;
+import io.flotilla.broker.request.AddressTickets;
 import io.flotilla.broker.request.ControllerForwarder;
 import io.flotilla.broker.request.Dispatcher;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestLimits;
 import io.flotilla.broker.security.authn.Authenticators;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +32,7 @@ final class ListenerComponent implements Component {
     private final BrokerParts parts;
     private final ListenerCertificates certificates;
     private final Authenticators authenticators;
+    private final AddressTickets tickets;
     private final Counter handshakeFailures;
     private volatile @Nullable BoundListeners listeners;
 
@@ -36,6 +40,8 @@ final class ListenerComponent implements Component {
         this.authenticators = authenticators;
         this.parts = parts;
         this.certificates = new ListenerCertificates(parts.config(), parts.environment());
+        this.tickets = new AddressTickets(
+                parts.config().nodeId(), parts.peers(), parts.environment().random());
         this.handshakeFailures =
                 parts.metrics().counter("flotilla_tls_handshake_failures", "TLS handshakes that failed on a listener");
         parts.metrics()
@@ -43,6 +49,15 @@ final class ListenerComponent implements Component {
                         "flotilla_tls_certificate_expiry_timestamp_seconds",
                         "When the first certificate in the listeners' chains expires")
                 .follow(certificates::firstExpirySeconds);
+    }
+
+    AddressTickets tickets() {
+        return tickets;
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(tickets);
     }
 
     @Override
@@ -59,7 +74,7 @@ final class ListenerComponent implements Component {
                 new Dispatcher(table, limits, forwarder, parts.quotas(), environment.clock(), parts.metrics());
         parts.shards().watchRequestBudget(dispatcher::isBudgetExhausted);
         listeners = BoundListeners.bind(
-                config, environment.network(), dispatcher, parts.peerLinks(), authenticators, this::security);
+                config, environment.network(), dispatcher, parts.peerLinks(), authenticators, tickets, this::security);
     }
 
     /** Returns null for a listener that anyone may use at once. */

@@ -76,7 +76,7 @@ final class ConsoleFixture implements AutoCloseable {
     int startConsole(Map<String, String> more) throws IOException {
         Map<String, String> all = new HashMap<>(properties);
         all.putAll(more);
-        Console console = Console.start(ConsoleSettings.of(BrokerConfig.of(all)).orElseThrow());
+        Console console = Console.start(ConsoleSettings.of(BrokerConfig.of(all)).orElseThrow(), broker);
         consoles.add(console);
         return console.port();
     }

@@ -4,6 +4,8 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.Frames;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.AddressTicketRequest;
+import io.flotilla.wire.message.AddressTicketResponse;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
@@ -25,6 +27,8 @@ import java.net.UnknownHostException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,6 +37,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class BrokerConnection implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 3_000;
+
+    /** Brokers that support this format version answer AddressTicket; older ones would close the connection. */
+    private static final int FIRST_WITH_TICKETS = 4;
 
     private final HostPort address;
     private final Socket socket;
@@ -70,7 +77,10 @@ final class BrokerConnection implements AutoCloseable {
             Socket secured =
                     security.tls() == null ? socket : TlsSockets.handshake(socket, address, security.tls(), timeoutMs);
             BrokerConnection connection = new BrokerConnection(address, secured, profile);
-            connection.negotiate(timeoutMs);
+            ApiVersionsResponse offered = connection.negotiate(timeoutMs);
+            if (profile.relay() != null) {
+                connection.relay(profile.relay(), offered, timeoutMs);
+            }
             if (security.login() != null) {
                 long lifetimeMs = new SaslLogin(connection, address, security.login(), timeoutMs).run();
                 if (lifetimeMs > 0) {
@@ -90,7 +100,7 @@ final class BrokerConnection implements AutoCloseable {
         }
     }
 
-    private void negotiate(int timeoutMs) {
+    private ApiVersionsResponse negotiate(int timeoutMs) {
         ApiVersionsRequest request = ApiVersionsRequest.builder()
                 .clientSoftwareName(profile.clientId())
                 .clientSoftwareVersion("1")
@@ -112,6 +122,29 @@ final class BrokerConnection implements AutoCloseable {
                     versions.put(api, highest);
                 }
             });
+        }
+        return response;
+    }
+
+    /** Comes before the login, so that the broker records a failed one with the relayed address too. */
+    private void relay(Relay relay, ApiVersionsResponse offered, int timeoutMs) {
+        if (offered.supportedFeatures().stream()
+                .noneMatch(feature ->
+                        feature.name().equals("flotilla.version") && feature.maxVersion() >= FIRST_WITH_TICKETS)) {
+            if (relay.allowsOlderBrokers()) {
+                return;
+            }
+            throw lost(
+                    "its release cannot apply ACLs by host to the browser's address; upgrade it, or use the command line");
+        }
+        AddressTicketResponse ticket = call(new AddressTicketRequest(), AddressTicketResponse.class, timeoutMs);
+        try {
+            relay.vouch(ticket, timeoutMs)
+                    .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            throw lost("it did not get the browser's address: "
+                    + Objects.requireNonNullElse(e.getCause().getMessage(), "no answer"));
         }
     }
 

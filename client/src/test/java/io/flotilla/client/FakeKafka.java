@@ -39,6 +39,7 @@ public final class FakeKafka implements AutoCloseable {
     private final List<ApiMessage> requests = Collections.synchronizedList(new ArrayList<>());
     private final List<Short> versions = Collections.synchronizedList(new ArrayList<>());
     private volatile short newestApiVersions = ApiKey.API_VERSIONS.highestVersion();
+    private volatile List<ApiVersionsResponse.SupportedFeature> features = List.of();
     private volatile boolean closed;
 
     public FakeKafka() throws IOException {
@@ -94,6 +95,12 @@ public final class FakeKafka implements AutoCloseable {
     /** Knows ApiVersions only up to this version, as an old broker does. */
     public FakeKafka newestApiVersions(int version) {
         newestApiVersions = (short) version;
+        return this;
+    }
+
+    /** Announces a feature up to this level. */
+    public FakeKafka supports(String feature, int level) {
+        features = List.of(new ApiVersionsResponse.SupportedFeature(feature, (short) 1, (short) level));
         return this;
     }
 
@@ -172,6 +179,7 @@ public final class FakeKafka implements AutoCloseable {
             answers.keySet().forEach(api -> offered.add(offer(api)));
         }
         return ApiVersionsResponse.builder()
+                .supportedFeatures(features)
                 .errorCode(known ? ErrorCode.NONE.code() : ErrorCode.UNSUPPORTED_VERSION.code())
                 .apiKeys(offered)
                 .build();

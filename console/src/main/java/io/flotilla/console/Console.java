@@ -1,5 +1,6 @@
 package io.flotilla.console;
 
+import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.ListenerConfig;
 import io.flotilla.broker.config.TlsProperties;
 import io.flotilla.broker.env.SystemClock;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running web console. It shares only its process with the broker, and reaches the cluster as any client does. Thread-safe. */
+/** A running web console. It reaches the cluster as any client does, but from the browser's address. Thread-safe. */
 public final class Console implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
     private static final long CONNECT_TIMEOUT_MS = 5_000;
@@ -66,15 +67,16 @@ public final class Console implements AutoCloseable {
     }
 
     /**
-     * Starts serving.
+     * Starts serving. The broker vouches for the browsers' addresses.
      *
      * @throws IOException if the address cannot be bound or the certificate cannot be read
      */
-    public static Console start(ConsoleSettings settings) throws IOException {
+    public static Console start(ConsoleSettings settings, Broker broker) throws IOException {
         ListenerTls tls = settings.certificate() == null
                 ? null
                 : new ListenerTls(settings.certificate(), new JdkFileSystem(), new SystemClock(), true);
-        Clients clients = new Clients(login -> connect(settings.listener(), tls, login));
+        Clients clients = new Clients(
+                (login, browser) -> connect(settings.listener(), tls, login, new BrowserRelay(broker, browser)));
         HostPort bind = settings.bind();
         InetSocketAddress address = bind.host().isEmpty()
                 ? new InetSocketAddress(bind.port())
@@ -89,13 +91,16 @@ public final class Console implements AutoCloseable {
     }
 
     private static KafkaClient connect(
-            ListenerConfig listener, @Nullable ListenerTls tls, ClientSecurity.@Nullable Login login) {
+            ListenerConfig listener,
+            @Nullable ListenerTls tls,
+            ClientSecurity.@Nullable Login login,
+            BrowserRelay relay) {
         ClientSecurity.Tls trust = tls == null || !listener.protocol().usesTls()
                 ? null
                 : new ClientSecurity.Tls(
                         tls.engines().anonymousClient(), listener.settings().get(TlsProperties.VERIFY_HOST_NAMES));
         ClientProfile profile =
-                new ClientProfile("flotilla-console", MAX_RESPONSE_BYTES, new ClientSecurity(trust, login));
+                new ClientProfile("flotilla-console", MAX_RESPONSE_BYTES, new ClientSecurity(trust, login), relay);
         return KafkaClient.connect(listener.advertised(), profile, CONNECT_TIMEOUT_MS);
     }
 

@@ -55,14 +55,21 @@ public final class Dispatcher {
     }
 
     /** A handler for one connection from a client that the listener's authenticator must identify first. */
-    public ConnectionHandler client(Authenticator authenticator) {
+    public ConnectionHandler client(Authenticator authenticator, AddressTickets tickets) {
         ListenerSettings listener = authenticator.settings();
         KafkaConnection requests = new KafkaConnection(this, limits, false, listener.name());
         return quotas.admitting(
                 switch (listener.protocol()) {
-                    case PLAINTEXT -> requests;
-                    case SSL -> new CertificateConnection(requests, authenticator);
-                    case SASL_PLAINTEXT, SASL_SSL -> new SaslConnection(requests, authenticator);
+                    case PLAINTEXT -> new RelayedConnection(requests, requests::setClientAddress, tickets);
+                    case SSL ->
+                        new RelayedConnection(
+                                new CertificateConnection(requests, authenticator),
+                                requests::setClientAddress,
+                                tickets);
+                    case SASL_PLAINTEXT, SASL_SSL -> {
+                        SaslConnection sasl = new SaslConnection(requests, authenticator);
+                        yield new RelayedConnection(sasl, sasl::setClientAddress, tickets);
+                    }
                 });
     }
 

@@ -120,6 +120,10 @@ final class KafkaConnection implements ConnectionHandler {
         return clientAddress;
     }
 
+    void setClientAddress(String relayed) {
+        clientAddress = relayed;
+    }
+
     /** Sets who sends the requests from now on. */
     void setPrincipal(Principal authenticated) {
         principal = authenticated;

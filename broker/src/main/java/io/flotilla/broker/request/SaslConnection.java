@@ -70,6 +70,12 @@ final class SaslConnection implements ConnectionHandler {
         session = authenticator.newSession(requests.clientAddress());
     }
 
+    /** Only before the first login begins. */
+    void setClientAddress(String relayed) {
+        requests.setClientAddress(relayed);
+        session = authenticator.newSession(relayed);
+    }
+
     @Override
     public void frame(Connection connection, ByteBuf frame) {
         if (passes(frame)) {

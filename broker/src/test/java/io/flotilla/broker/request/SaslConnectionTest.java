@@ -191,7 +191,8 @@ final class SaslConnectionTest extends DispatcherFixture {
     }
 
     private TestConnection open() {
-        TestConnection connection = new TestConnection(loop, dispatcher.client(authenticator));
+        TestConnection connection = new TestConnection(
+                loop, dispatcher.client(authenticator, new AddressTickets(1, null, new SystemRandom())));
         connections.add(connection);
         return connection;
     }

@@ -24,20 +24,22 @@ public final class Clients implements AutoCloseable {
 
     private boolean closed;
 
-    /** Connects to the cluster as a user, or as nobody. Throws {@link ClientException}. */
+    /** Connects to the cluster as a user, or as nobody, from a browser's IP address. Throws {@link ClientException}. */
     @FunctionalInterface
     public interface Connector {
-        KafkaClient connect(ClientSecurity.@Nullable Login login);
+        KafkaClient connect(ClientSecurity.@Nullable Login login, String address);
     }
 
-    /** A client that only its session may use. */
+    /** A client that only its session may use, and only from one address. */
     final class Lease {
         private final Session owner;
+        private final String address;
         private final KafkaClient client;
         private boolean expired;
 
-        private Lease(Session owner, KafkaClient client) {
+        private Lease(Session owner, String address, KafkaClient client) {
             this.owner = owner;
+            this.address = address;
             this.client = client;
         }
 
@@ -54,18 +56,19 @@ public final class Clients implements AutoCloseable {
         this.connector = connector;
     }
 
-    Lease lease(Session session, ClientSecurity.@Nullable Login login) {
-        return takeIdle(session).orElseGet(() -> {
-            Lease lease = new Lease(session, connector.connect(login));
+    Lease lease(Session session, ClientSecurity.@Nullable Login login, String address) {
+        return takeIdle(session, address).orElseGet(() -> {
+            Lease lease = new Lease(session, address, connector.connect(login, address));
             CompletableFuture.delayedExecutor(MAX_AGE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(() -> expire(lease));
             return lease;
         });
     }
 
-    private synchronized Optional<Lease> takeIdle(Session session) {
-        Optional<Lease> found =
-                idle.stream().filter(lease -> lease.owner.equals(session)).findFirst();
+    private synchronized Optional<Lease> takeIdle(Session session, String address) {
+        Optional<Lease> found = idle.stream()
+                .filter(lease -> lease.owner.equals(session) && lease.address.equals(address))
+                .findFirst();
         found.ifPresent(idle::remove);
         return found;
     }

@@ -51,8 +51,7 @@ final class Logins {
         }
         String address = visit.request().remoteHost();
         LoginAttempts.Attempt attempt = attempts.begin(user, address);
-        Optional<Session> session = authenticate(user, password);
-        // The audit log sees the broker's own address; only the console knows the browser's.
+        Optional<Session> session = authenticate(user, password, address);
         LOG.info(
                 "Console login of {} from {} {}",
                 Links.encode(user),
@@ -76,11 +75,11 @@ final class Logins {
     }
 
     /** A user may have a password for only one of the listener's mechanisms. */
-    private Optional<Session> authenticate(String user, String password) {
+    private Optional<Session> authenticate(String user, String password, String address) {
         for (String mechanism : policy.mechanisms()) {
             Session session = new Session(clients, new ClientSecurity.Login(mechanism, user, password));
             try {
-                session.lease().release();
+                session.lease(address).release();
                 return Optional.of(session);
             } catch (ClientException e) {
                 // The user can do nothing about a certificate that the console does not trust, but must learn of it.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a session remembers between requests. It is never shared between users, whose rights differ. Thread-safe. */
+/** What a session remembers between requests. It is never shared between users or addresses, whose rights differ. Thread-safe. */
 public final class Memory {
     private static final int MAX_ENTRIES = 32;
     private static final float LOAD_FACTOR = 0.75f;

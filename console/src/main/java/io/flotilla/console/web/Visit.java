@@ -65,7 +65,7 @@ public final class Visit implements AutoCloseable {
     /** Returns a client that acts as the user. It lasts until the request ends; do not close it. */
     public KafkaClient client() {
         if (lease == null) {
-            lease = session.lease();
+            lease = session.lease(request.remoteHost());
             lease.client().setTimeoutMs(isAction() ? ACTION_TIMEOUT_MS : PAGE_TIMEOUT_MS);
         }
         return lease.client();
@@ -73,7 +73,7 @@ public final class Visit implements AutoCloseable {
 
     /** Returns what the user's session remembers between requests. */
     public Memory memory() {
-        return session.memory();
+        return session.memory(request.remoteHost());
     }
 
     /** Returns the name of the user; empty if nobody has logged in. */

@@ -17,7 +17,7 @@ class LoginLimitsTest {
     private final LoginAttempts attempts = new LoginAttempts(nanos::get);
 
     private String logIn(String user) {
-        Clients unused = new Clients(login -> {
+        Clients unused = new Clients((login, address) -> {
             throw new AssertionError("connected");
         });
         return sessions.add(new Session(unused, new ClientSecurity.Login("PLAIN", user, "secret")));

@@ -3,6 +3,7 @@ package io.flotilla.wire.frame;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
+import io.flotilla.wire.message.AddressTicketRequest;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
@@ -79,6 +80,7 @@ import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SetBrokerStateRequest;
+import io.flotilla.wire.message.SetClientAddressRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
@@ -183,6 +185,8 @@ public enum ApiKey {
     RANGE_CHECKSUM(RangeChecksumRequest.API),
     MEASURE_LAG(MeasureLagRequest.API),
     DESCRIBE_TRAFFIC(DescribeTrafficRequest.API),
+    ADDRESS_TICKET(AddressTicketRequest.API),
+    SET_CLIENT_ADDRESS(SetClientAddressRequest.API),
     TRANSACTION_OUTCOMES(TransactionOutcomesRequest.API),
     SET_BROKER_STATE(SetBrokerStateRequest.API),
     DESCRIBE_BALANCE(DescribeBalanceRequest.API),

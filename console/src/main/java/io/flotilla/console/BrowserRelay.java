@@ -1,0 +1,20 @@
+package io.flotilla.console;
+
+import io.flotilla.broker.Broker;
+import io.flotilla.client.Relay;
+import io.flotilla.wire.message.AddressTicketResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** Has the console's broker vouch for the IP address of a browser. Thread-safe. */
+record BrowserRelay(Broker broker, String address) implements Relay {
+    @Override
+    public CompletableFuture<?> vouch(AddressTicketResponse ticket, int timeoutMs) {
+        return broker.vouchForAddress(ticket, address, timeoutMs);
+    }
+
+    /** During an upgrade the console keeps working, unless that would bypass an ACL. */
+    @Override
+    public boolean allowsOlderBrokers() {
+        return broker.image().acls().all().stream().allMatch(acl -> acl.hosts().isAny());
+    }
+}
