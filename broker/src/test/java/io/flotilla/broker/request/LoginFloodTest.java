@@ -61,7 +61,8 @@ class LoginFloodTest extends DispatcherFixture {
     }
 
     private TestConnection startLogin(String password) {
-        TestConnection connection = new TestConnection(loop, dispatcher.client(authenticator));
+        TestConnection connection = new TestConnection(
+                loop, dispatcher.client(authenticator, new AddressTickets(1, null, new SystemRandom())));
         connections.add(connection);
         connection.request(new SaslHandshakeRequest("PLAIN"), 1, 1);
         connection.request(new SaslAuthenticateRequest(("\0alice\0" + password).getBytes(UTF_8)), 2, 2);
