@@ -311,11 +311,11 @@ final class AdminWorkload {
                 replicas.add(broker);
             }
         }
-        move(partition, random.nextInt(4) == 0 ? null : replicas);
+        move(directory.anyBroker(), partition, random.nextInt(4) == 0 ? null : replicas);
     }
 
-    /** @param target null cancels the partition's move */
-    void move(Partition partition, List<Integer> target) {
+    /** Asks a broker to move a partition, or with a null target to cancel its move. */
+    void move(int asked, Partition partition, List<Integer> target) {
         client.world().note(partition + (target == null ? " is to stay where it is" : " is to move to " + target));
         AlterPartitionReassignmentsRequest request = AlterPartitionReassignmentsRequest.builder()
                 .timeoutMs(TIMEOUT_MS / 2)
@@ -330,11 +330,7 @@ final class AdminWorkload {
         client.after(
                 0,
                 () -> client.call(
-                        directory.anyBroker(),
-                        request,
-                        AlterPartitionReassignmentsResponse.class,
-                        TIMEOUT_MS,
-                        response -> {}));
+                        asked, request, AlterPartitionReassignmentsResponse.class, TIMEOUT_MS, response -> {}));
     }
 
     /** Has a replica of some partition on some broker move to a log directory there. */

@@ -63,7 +63,7 @@ enum Fault {
     /** A broker is in maintenance for a while. */
     MAINTENANCE(3_000),
     /** A broker is away for longer than tombstones last, and misses the cancellation and the repetition of a move. */
-    ABSENCE(1_000);
+    ABSENCE(600);
 
     private final int meanMs;
 

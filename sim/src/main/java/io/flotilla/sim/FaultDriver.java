@@ -18,7 +18,7 @@ final class FaultDriver {
     private final SimCluster cluster;
     private final AdminWorkload admin;
     private final BalanceWorkload balance;
-    private final Absences absences;
+    private final LongAbsences absences;
     private final RandomGenerator random;
     /** Mean time between two of a kind, in nanoseconds. */
     private final Map<Fault, Long> means = new EnumMap<>(Fault.class);
@@ -54,7 +54,7 @@ final class FaultDriver {
         this.admin = admin;
         this.balance = balance;
         this.random = world.newRandom();
-        this.absences = new Absences(world, network, cluster, admin, random);
+        this.absences = new LongAbsences(world, network, cluster, admin, random);
         this.victim = 1 + random.nextInt(cluster.size());
         for (Fault fault : allowed) {
             // Half of the kinds, from as often as is useful to eight times as seldom.
@@ -123,7 +123,7 @@ final class FaultDriver {
             case VOTERS -> admin.changeVoters(fewestVoters());
             case DECOMMISSION -> decommission();
             case MAINTENANCE -> balance.maintain();
-            case ABSENCE -> absences.start(fewestVoters());
+            case ABSENCE -> startAbsence();
         }
     }
 
@@ -135,6 +135,13 @@ final class FaultDriver {
                 || damagesFiles()
                 || means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
         return loses ? 3 : 2;
+    }
+
+    /** Two replicas are enough as long as only the absent machine can lose what it had. */
+    private void startAbsence() {
+        boolean anyMayLose = hangsInTheEnd || means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
+        int absent = fewestVoters() == 3 ? victim : 1 + random.nextInt(cluster.size());
+        absences.start(cluster.broker(absent), anyMayLose ? 3 : 2);
     }
 
     private void decommission() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the broker also misses its removal from the compacted ones, as a voter or in the middle of its copy, and is added back before it returns.
  */
 @NullMarked
-final class Absences {
+final class LongAbsences {
     private static final long MIN_ABSENCE_MS = 2_500;
     private static final long MAX_ABSENCE_MS = 6_000;
     private static final long MAX_WAIT_MS = 2_000;
@@ -33,9 +33,13 @@ final class Absences {
     private final AdminWorkload admin;
     private final RandomGenerator random;
     private boolean underWay;
+
+    /** Only one absence in a run has moves: a second would delete a stale log before the final check sees it. */
+    private boolean hasMoved;
+
     private boolean over;
 
-    Absences(SimWorld world, SimNetwork network, SimCluster cluster, AdminWorkload admin, RandomGenerator random) {
+    LongAbsences(SimWorld world, SimNetwork network, SimCluster cluster, AdminWorkload admin, RandomGenerator random) {
         this.world = world;
         this.network = network;
         this.cluster = cluster;
@@ -44,18 +48,19 @@ final class Absences {
     }
 
     /** Starts an absence unless one is under way. No partition gets fewer than {@code minReplicas}. */
-    void start(int minReplicas) {
-        SimBroker broker = cluster.broker(1 + random.nextInt(cluster.size()));
-        if (underWay || !broker.isReady()) {
+    void start(SimBroker broker, int minReplicas) {
+        boolean keepsMarks = keepPurgeMarks();
+        if (underWay || !broker.isReady() || !(keepsMarks || cluster.holdsLevels())) {
             return;
         }
         underWay = true;
-        List<Move> moves = keepPurgeMarks() ? moves(broker, minReplicas) : List.of();
+        List<Move> moves = keepsMarks && !hasMoved ? moves(broker, minReplicas) : List.of();
+        hasMoved |= !moves.isEmpty();
         if (moves.isEmpty() || random.nextInt(4) == 0) {
             leave(broker, moves, false);
             return;
         }
-        moves.forEach(move -> admin.move(move.partition(), move.others()));
+        moves.forEach(move -> request(move, move.others()));
         await(() -> moves.stream().allMatch(move -> replica(broker, move) == null), () -> {
             addBack(broker, moves);
             await(() -> moves.stream().anyMatch(move -> hasCopied(broker, move)), () -> leave(broker, moves, true));
@@ -105,7 +110,7 @@ final class Absences {
             broker.kill();
         }
         boolean cancels = isCopying && random.nextBoolean();
-        moves.forEach(move -> admin.move(move.partition(), cancels ? null : move.others()));
+        moves.forEach(move -> request(move, cancels ? null : move.others()));
         after(random.nextLong(MIN_ABSENCE_MS, MAX_ABSENCE_MS), () -> {
             addBack(broker, moves);
             after(MOVE_HEAD_START_MS, () -> comeBack(broker, keepsRunning));
@@ -116,12 +121,17 @@ final class Absences {
         for (Move move : moves) {
             List<Integer> target = new ArrayList<>(move.others());
             target.add(broker.id());
-            admin.move(move.partition(), target);
+            request(move, target);
         }
     }
 
+    /** The request goes to a broker that stays, or it would be lost with the absent one. */
+    private void request(Move move, @Nullable List<Integer> target) {
+        admin.move(move.others().get(random.nextInt(move.others().size())), move.partition(), target);
+    }
+
     private void comeBack(SimBroker broker, boolean wasCutOff) {
-        underWay = false;
+        after(MAX_WAIT_MS, () -> underWay = false);
         if (wasCutOff) {
             world.note("everybody can reach everybody");
             network.unblockAll();
