@@ -64,7 +64,7 @@ public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueues
     }
 
     /** DESCRIBE on the cluster already shows every group (ListGroups) and every partition (DescribeReplicas). */
-    private static boolean isVisible(Permissions permissions, String groupId, String topic) {
+    static boolean isVisible(Permissions permissions, String groupId, String topic) {
         return permissions.hasOnCluster(Operation.DESCRIBE)
                 || (permissions.has(Operation.DESCRIBE, ResourceType.GROUP, groupId)
                         && permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic));
