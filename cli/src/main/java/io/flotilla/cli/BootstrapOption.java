@@ -5,6 +5,8 @@ import io.flotilla.client.ClientSecurity;
 import io.flotilla.client.KafkaClient;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -38,6 +40,8 @@ final class BootstrapOption {
             })
     private String commandConfig;
 
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
     KafkaClient connect() {
         return connect(failure -> false);
     }
@@ -45,7 +49,7 @@ final class BootstrapOption {
     /** @param patience as {@link KafkaClient#connect(String, long, Predicate)} takes it */
     KafkaClient connect(Predicate<ClientException> patience) {
         CommandConfig config = config();
-        ClientSecurity security = config == null ? ClientSecurity.PLAINTEXT : config.security();
+        ClientSecurity security = config == null ? ClientSecurity.PLAINTEXT : config.security(this::warn);
         try {
             return KafkaClient.connect(bootstrap(config), security, TIMEOUT_MS, patience);
         } catch (IllegalArgumentException e) {
@@ -61,6 +65,14 @@ final class BootstrapOption {
                     spec.commandLine(), "--out copies from --command-config, which must log in by SCRAM");
         }
         return config.forUser(bootstrap(config), user, password);
+    }
+
+    /** A command may connect many times. */
+    private void warn(String warning) {
+        if (warned.add(warning)) {
+            spec.commandLine().getErr().println("warning: " + warning);
+            spec.commandLine().getErr().flush();
+        }
     }
 
     private CommandConfig config() {

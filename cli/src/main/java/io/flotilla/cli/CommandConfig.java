@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class CommandConfig {
     private static final String BOOTSTRAP = "bootstrap.servers";
     private static final String PROTOCOL = "security.protocol";
     private static final String HOST_CHECK = "ssl.endpoint.identification.algorithm";
+    private static final List<String> LOGIN_PROPERTIES = List.of("sasl.mechanism", "sasl.jaas.config");
     private static final List<String> PROTOCOLS = List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
 
     private final Path file;
@@ -54,11 +56,23 @@ final class CommandConfig {
         return properties.get(BOOTSTRAP);
     }
 
-    /** Loads the keys and credentials that the protocol needs. */
-    ClientSecurity security() {
+    /**
+     * Loads the keys and credentials that the protocol needs.
+     *
+     * @param warnings takes a sentence about the {@code ssl.*} and {@code sasl.*} settings without effect, and about each skipped key
+     */
+    ClientSecurity security(Consumer<String> warnings) {
         String protocol = protocol();
+        Consumer<String> named = warning -> warnings.accept(file + ": " + warning);
+        List<String> ignored = properties.keySet().stream()
+                .filter(name -> name.matches("(ssl|sasl)\\.[a-z.]+"))
+                .filter(name -> !ClientKeys.PROPERTIES.contains(name) && !LOGIN_PROPERTIES.contains(name))
+                .toList();
+        if (!ignored.isEmpty()) {
+            named.accept("these settings have no effect: " + String.join(", ", ignored));
+        }
         return new ClientSecurity(
-                protocol.endsWith("SSL") ? tls() : null, protocol.startsWith("SASL") ? login() : null);
+                protocol.endsWith("SSL") ? tls(named) : null, protocol.startsWith("SASL") ? login() : null);
     }
 
     /** Returns the properties for another user of the same listener, without this file's own key and password. */
@@ -93,9 +107,9 @@ final class CommandConfig {
         return properties.getOrDefault("sasl.mechanism", "");
     }
 
-    private ClientSecurity.Tls tls() {
+    private ClientSecurity.Tls tls(Consumer<String> warnings) {
         try {
-            return new ClientSecurity.Tls(ClientKeys.load(properties), !"".equals(properties.get(HOST_CHECK)));
+            return ClientKeys.load(properties, warnings);
         } catch (IOException e) {
             throw problem(String.valueOf(e.getMessage()));
         }

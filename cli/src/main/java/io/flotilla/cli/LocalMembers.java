@@ -21,8 +21,9 @@ final class LocalMembers {
 
     /** Connects as the super user, if the cluster has one. */
     static KafkaClient connect(LocalCluster cluster, long timeoutMs) {
-        ClientSecurity security =
-                cluster.isSecure() ? new CommandConfig(cluster.adminFile()).security() : ClientSecurity.PLAINTEXT;
+        ClientSecurity security = cluster.isSecure()
+                ? new CommandConfig(cluster.adminFile()).security(warning -> {})
+                : ClientSecurity.PLAINTEXT;
         return KafkaClient.connect(cluster.bootstrap(), security, timeoutMs, failure -> false);
     }
 

@@ -87,7 +87,11 @@ final class ConsoleFixture implements AutoCloseable {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(new CookieManager());
         if (secure) {
             http.sslContext(ClientKeys.load(
-                    Map.of("ssl.truststore.location", dir.resolve("ca.pem").toString())));
+                            Map.of(
+                                    "ssl.truststore.location",
+                                    dir.resolve("ca.pem").toString()),
+                            warning -> {})
+                    .context());
         }
         return new Visitor(http.build(), (secure ? "https" : "http") + "://127.0.0.1:" + port);
     }

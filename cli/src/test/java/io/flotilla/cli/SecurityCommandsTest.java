@@ -72,6 +72,7 @@ class SecurityCommandsTest extends CommandFixture {
     void theCommandsWorkOnEverySecuredListener() throws IOException {
         failuresNameTheirCause();
         clientCertificatesComeInThreeFormats();
+        settingsWithoutEffectGetAWarning();
         users();
         acls();
         quotas();
@@ -99,6 +100,11 @@ class SecurityCommandsTest extends CommandFixture {
             String store = "ssl.keystore.location=" + dir.resolve(file);
             prints("admin", "user list -b " + ssl, "security.protocol=SSL", store, "ssl.keystore.password=changeit");
         }
+    }
+
+    private void settingsWithoutEffectGetAWarning() throws IOException {
+        prints("admin", "user list", "ssl.protocol=SSL", "sasl.kerberos.service.name=kafka", "ssl.key.password=");
+        assertThat(err()).containsOnlyOnce("have no effect: sasl.kerberos.service.name, ssl.protocol");
     }
 
     private void users() throws IOException {

@@ -1,6 +1,8 @@
 package io.flotilla.client;
 
+import java.util.List;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +21,29 @@ public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
      *
      * @param context the trusted authorities, and the client's certificate if it has one
      * @param verifiesHostName whether a broker's certificate must name the host that the client dialed
+     * @param versions the versions of TLS to offer; empty for the context's
+     * @param suites the cipher suites to offer; empty for the context's
      */
-    public record Tls(SSLContext context, boolean verifiesHostName) {}
+    public record Tls(SSLContext context, boolean verifiesHostName, List<String> versions, List<String> suites) {
+        public Tls(SSLContext context, boolean verifiesHostName) {
+            this(context, verifiesHostName, List.of(), List.of());
+        }
+
+        /** Returns the parameters for one connection. */
+        public SSLParameters parameters() {
+            SSLParameters parameters = context.getDefaultSSLParameters();
+            if (verifiesHostName) {
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            }
+            if (!versions.isEmpty()) {
+                parameters.setProtocols(versions.toArray(String[]::new));
+            }
+            if (!suites.isEmpty()) {
+                parameters.setCipherSuites(suites.toArray(String[]::new));
+            }
+            return parameters;
+        }
+    }
 
     /**
      * The credentials for SASL.

@@ -6,7 +6,6 @@ import java.net.Socket;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,11 +19,7 @@ final class TlsSockets {
         try {
             SSLSocket socket = (SSLSocket)
                     tls.context().getSocketFactory().createSocket(plain, address.host(), address.port(), true);
-            if (tls.verifiesHostName()) {
-                SSLParameters parameters = socket.getSSLParameters();
-                parameters.setEndpointIdentificationAlgorithm("HTTPS");
-                socket.setSSLParameters(parameters);
-            }
+            socket.setSSLParameters(tls.parameters());
             socket.setSoTimeout(timeoutMs);
             socket.startHandshake();
             return socket;
@@ -48,9 +43,13 @@ final class TlsSockets {
                     + "; set ssl.truststore.location to the certificate of the cluster's authority";
         } else if (failure.getCause() instanceof CertificateException) {
             why = "the certificate of " + address + " is not valid for this connection: " + detail;
+        } else if (detail.contains("protocol_version")) {
+            why = address + " speaks none of this client's versions of TLS; check ssl.enabled.protocols, and note that"
+                    + " a DSA key needs TLSv1.2";
         } else if (detail.contains("Received fatal alert")) {
             why = address + " refused the TLS handshake (" + detail + "); if it requires a client certificate, set"
-                    + " ssl.keystore.location to one that it trusts";
+                    + " ssl.keystore.location to one that it trusts"
+                    + (detail.contains("handshake_failure") ? "; otherwise check ssl.cipher.suites" : "");
         } else {
             return Optional.empty();
         }

@@ -22,6 +22,7 @@ final class ConfigReader {
     private final ConfigDraft draft;
     private final IgnoredSettings ignored = new IgnoredSettings();
     private final KafkaVariables kafkaVariables = new KafkaVariables();
+    private final StraySecrets straySecrets = new StraySecrets();
 
     /** @param source where the entries come from, for messages about what is missing */
     ConfigReader(String source) {
@@ -31,7 +32,10 @@ final class ConfigReader {
     ConfigReader file(List<Entry> entries) {
         for (Entry entry : entries) {
             Entry before = draft.entries.put(entry.name(), entry);
-            if (before != null && !before.value().trim().equals(entry.value().trim())) {
+            // The name of an unknown entry may be a line of a key, and parse reports it anyway.
+            if (before != null
+                    && BrokerSettings.find(entry.name()) != null
+                    && !before.value().trim().equals(entry.value().trim())) {
                 draft.problem(entry, "is set a second time; the first is at " + before.origin());
             }
         }
@@ -96,12 +100,19 @@ final class ConfigReader {
     private void parse(Entry entry) {
         Property<?> property = BrokerSettings.find(entry.name());
         if (property == null) {
-            draft.problems.add(entry.origin() + ": unknown property " + entry.name() + hint(entry.name()));
+            if (!straySecrets.reportsName(entry, draft)) {
+                draft.problems.add(entry.origin() + ": unknown property " + entry.name() + hint(entry.name()));
+            }
             return;
         }
         // The message quotes the value, so secrets and Kafka's texts, which may be secrets, are left out.
         boolean own = BrokerProperties.all().containsKey(entry.name()) || property.perListener();
-        if (own ? property.type() != ValueType.PASSWORD : NO_SECRETS.contains(property.type())) {
+        boolean quoted = own ? property.type() != ValueType.PASSWORD : NO_SECRETS.contains(property.type());
+        if (straySecrets.reportsValue(entry, quoted, draft)) {
+            return;
+        }
+        // An issuer's URL may hold a password.
+        if (quoted && !entry.name().matches(".*sasl\\..*\\.url")) {
             Optional<String> mistake = TypingMistakes.find(entry);
             if (mistake.isPresent()) {
                 draft.problem(entry, mistake.get());

@@ -24,7 +24,8 @@ public record JaasEntry(String mechanismPrefix, Map<String, Secret> users, Map<S
     private static final Map<String, String> MODULES = Map.of(
             "org.apache.kafka.common.security.plain.PlainLoginModule", "PLAIN",
             "org.apache.kafka.common.security.scram.ScramLoginModule", "SCRAM-",
-            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule", "OAUTHBEARER");
+            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule", "OAUTHBEARER",
+            "com.sun.security.auth.module.Krb5LoginModule", "GSSAPI");
 
     /**
      * Parses {@code Module flag name="value" ...;}.

@@ -13,8 +13,8 @@ public final class SaslProperties {
     public static final String PLAIN = "PLAIN";
     public static final String OAUTHBEARER = "OAUTHBEARER";
 
-    /** Kafka's default, so it must parse; a listener that would use it is refused. */
-    private static final String GSSAPI = "GSSAPI";
+    /** Kafka's default, so it must parse; no listener offers it. */
+    public static final String GSSAPI = "GSSAPI";
 
     private static final String NO_SASL_BETWEEN_BROKERS = "brokers do not use SASL among themselves.";
 
@@ -22,13 +22,14 @@ public final class SaslProperties {
     private static final List<String> KNOWN_HANDLERS = List.of(
             "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler",
             "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
-            "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler");
+            "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler",
+            "org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler");
 
     public static final Property<List<String>> MECHANISMS = Property.someOf(
                     "sasl.enabled.mechanisms", PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER, GSSAPI)
             .byDefault("SCRAM-SHA-256,SCRAM-SHA-512")
             .perListener()
-            .doc("The mechanisms that a SASL listener offers. A SASL listener with GSSAPI is refused.");
+            .doc("The mechanisms that a SASL listener offers. It skips GSSAPI with a warning.");
 
     public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
                     "sasl.jaas.config", ValueType.PASSWORD, "one JAAS entry", JaasEntry::parse)
@@ -105,8 +106,9 @@ public final class SaslProperties {
                     "PS512",
                     "ES256",
                     "ES384",
-                    "ES512")
-            .byDefault("RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512")
+                    "ES512",
+                    "EdDSA")
+            .byDefault("RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512,EdDSA")
             .perListener()
             .doc("The algorithms with which a token may be signed.");
 
@@ -124,11 +126,19 @@ public final class SaslProperties {
     private static final Property<String> SERVER_HANDLER = Property.parsed(
                     "sasl.server.callback.handler.class",
                     ValueType.CLASS,
-                    "Kafka's OAuthBearerValidatorCallbackHandler or PlainServerCallbackHandler",
+                    "Kafka's OAuthBearerValidatorCallbackHandler, PlainServerCallbackHandler or ScramServerCallbackHandler",
                     SaslProperties::knownHandler)
             .emptyIsUnset()
             .perListener()
             .doc("Accepted so that Kafka's files work. Flotilla makes the same checks itself and loads no class.");
+
+    private static final Property<String> TOKEN_VALIDATOR = TlsProperties.builtIn(
+                    "sasl.oauthbearer.jwt.validator.class",
+                    ValueType.CLASS,
+                    "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator",
+                    "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator")
+            .byDefault("org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator")
+            .doc(Property.NO_EFFECT + "the broker makes the same checks itself.");
 
     static final List<Property<?>> ALL = List.of(
             MECHANISMS,
@@ -145,6 +155,7 @@ public final class SaslProperties {
             USER_CLAIM,
             CLOCK_SKEW_SECONDS,
             SERVER_HANDLER,
+            TOKEN_VALIDATOR,
             withoutEffect("sasl.mechanism.inter.broker.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
             withoutEffect("sasl.mechanism.controller.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
             withoutEffect("sasl.login.callback.handler.class", ValueType.CLASS, NO_SASL_BETWEEN_BROKERS),
@@ -153,10 +164,17 @@ public final class SaslProperties {
 
     private SaslProperties() {}
 
+    /** Returns the mechanisms with which a client can log in to a SASL listener. */
+    public static List<String> offered(ListenerSettings listener) {
+        return listener.get(MECHANISMS).stream()
+                .filter(mechanism -> !mechanism.equals(GSSAPI))
+                .toList();
+    }
+
     /** Reports what a SASL listener for clients lacks. */
     static void check(ConfigDraft draft, ListenerSettings listener) {
-        List<String> mechanisms = listener.get(MECHANISMS);
-        if (mechanisms.isEmpty() || mechanisms.contains(GSSAPI)) {
+        List<String> mechanisms = offered(listener);
+        if (mechanisms.isEmpty()) {
             draft.problem(
                     listener.key(MECHANISMS),
                     "listener " + listener.name()

@@ -2,13 +2,15 @@ package io.flotilla.broker.config;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The properties of TLS. Read them through {@link ListenerSettings}. */
 @NullMarked
 public final class TlsProperties {
     private static final List<String> VERSIONS = List.of("TLSv1.2", "TLSv1.3");
-    private static final List<String> OBSOLETE_VERSIONS = List.of("TLSv1", "TLSv1.1");
+    private static final List<String> OBSOLETE_VERSIONS = List.of("SSLv2Hello", "SSLv3", "TLSv1", "TLSv1.1");
 
     /** Whether a listener asks clients for a certificate. */
     public enum ClientAuth {
@@ -17,13 +19,22 @@ public final class TlsProperties {
         REQUIRED
     }
 
+    /** Which engine a listener uses. */
+    public enum Provider {
+        /** BoringSSL wherever it refuses no key that the JDK's engine takes. */
+        AUTO,
+        /** BoringSSL also where clients present certificates. */
+        BORINGSSL,
+        JDK
+    }
+
     public static final Property<String> KEYSTORE_LOCATION = file("ssl.keystore.location")
-            .doc("The file with the broker's certificate chain and private key: PEM, PKCS12 or JKS.");
+            .doc("The file with the broker's certificate chain and private key: PEM, PKCS12, JKS or JCEKS.");
 
     public static final Property<String> KEYSTORE_TYPE = storeType("ssl.keystore.type");
 
     public static final Property<Secret> KEYSTORE_PASSWORD =
-            Property.secret("ssl.keystore.password").perListener().doc("The password of a PKCS12 or JKS key store.");
+            Property.secret("ssl.keystore.password").perListener().doc("The password of a key store that is not PEM.");
 
     public static final Property<Secret> KEY_PASSWORD = Property.secret("ssl.key.password")
             .perListener()
@@ -40,14 +51,14 @@ public final class TlsProperties {
             .doc("The certificate chain as PEM text, the broker's own certificate first, instead of a file.");
 
     public static final Property<String> TRUSTSTORE_LOCATION = file("ssl.truststore.location")
-            .doc("The file with the authorities that sign the certificates of clients and other brokers: PEM, PKCS12 or"
-                    + " JKS. Unset: the JDK's public authorities.");
+            .doc("The file with the authorities that sign the certificates of clients and other brokers: PEM, PKCS12,"
+                    + " JKS or JCEKS. Unset: the JDK's public authorities.");
 
     public static final Property<String> TRUSTSTORE_TYPE = storeType("ssl.truststore.type");
 
     public static final Property<Secret> TRUSTSTORE_PASSWORD = Property.secret("ssl.truststore.password")
             .perListener()
-            .doc("The password of a PKCS12 or JKS trust store.");
+            .doc("The password of a trust store that is not PEM.");
 
     public static final Property<Secret> TRUSTSTORE_CERTIFICATES = Property.secret("ssl.truststore.certificates")
             .perListener()
@@ -77,9 +88,10 @@ public final class TlsProperties {
             .emptyIsUnset()
             .byDefault("TLSv1.2,TLSv1.3")
             .perListener()
-            .doc("The versions of TLS that the broker speaks. It skips TLSv1 and TLSv1.1 in this list.");
+            .doc("The versions of TLS that the broker speaks. It skips older ones in this list.");
 
-    public static final Property<String> PROTOCOL = Property.oneOf("ssl.protocol", "TLS", "TLSv1.2", "TLSv1.3")
+    public static final Property<String> PROTOCOL = Property.parsed(
+                    "ssl.protocol", ValueType.STRING, "any text", Function.<String>identity())
             .byDefault("TLSv1.3")
             .perListener()
             .doc(Property.NO_EFFECT + "ssl.enabled.protocols chooses the versions of TLS.");
@@ -100,6 +112,34 @@ public final class TlsProperties {
             .perListener()
             .doc(
                     "With https, the certificate of another broker must name the host at which this broker connects to it.");
+
+    public static final Property<Provider> PROVIDER = Property.parsed(
+                    "ssl.provider", ValueType.STRING, "SunJSSE or BoringSSL, or empty", TlsProperties::provider)
+            .byDefault("")
+            .perListener()
+            .doc("SunJSSE: always the JDK's engine. BoringSSL: the faster engine also with `ssl.client.auth`, where it"
+                    + " takes only RSA, P-256 and P-384 keys.");
+
+    public static final Property<String> KEY_MANAGER = builtIn(
+                    "ssl.keymanager.algorithm", ValueType.STRING, "SunX509", "PKIX", "NewSunX509")
+            .byDefault("SunX509")
+            .doc("How the JDK chooses among several keys of a store. PKIX prefers a certificate that has not expired.");
+
+    private static final Property<String> TRUST_MANAGER = builtIn(
+                    "ssl.trustmanager.algorithm", ValueType.STRING, "PKIX", "SunPKIX", "SunX509", "X509", "X.509")
+            .byDefault("PKIX")
+            .doc(Property.NO_EFFECT + "the broker checks certificates with PKIX.");
+
+    private static final Property<String> ENGINE_FACTORY = builtIn(
+                    "ssl.engine.factory.class",
+                    ValueType.CLASS,
+                    "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory")
+            .doc(Property.NO_EFFECT + "the broker loads the same keys and stores itself.");
+
+    private static final Property<String> SECURE_RANDOM = Property.parsed(
+                    "ssl.secure.random.implementation", ValueType.STRING, "any text", Function.<String>identity())
+            .perListener()
+            .doc(Property.NO_EFFECT + "TLS takes its random numbers from the operating system.");
 
     public static final Property<Long> RELOAD_INTERVAL_MS = Property.longInteger("ssl.reload.interval.ms")
             .range(10, Integer.MAX_VALUE)
@@ -124,6 +164,11 @@ public final class TlsProperties {
             PROTOCOL,
             CIPHER_SUITES,
             VERIFY_HOST_NAMES,
+            PROVIDER,
+            KEY_MANAGER,
+            TRUST_MANAGER,
+            ENGINE_FACTORY,
+            SECURE_RANDOM,
             RELOAD_INTERVAL_MS);
 
     private TlsProperties() {}
@@ -147,24 +192,55 @@ public final class TlsProperties {
         }
     }
 
+    /** Defines a property that names an implementation. Any but those of the JDK and Kafka may hold checks that the user relies on. */
+    static Property.Draft<String> builtIn(String name, ValueType type, String... known) {
+        String allowed = String.join(" or ", known);
+        return Property.parsed(name, type, allowed, text -> Stream.of(known)
+                        .filter(text::equalsIgnoreCase)
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException("must be " + allowed
+                                + "; Flotilla loads no plugin classes, and ignoring this one would be unsafe")))
+                .emptyIsUnset()
+                .perListener();
+    }
+
     private static Property.Draft<String> file(String name) {
-        return Property.parsed(name, ValueType.STRING, "a file name", Parsers::directory)
+        return Property.parsed(name, ValueType.STRING, "a file name", text -> {
+                    StraySecrets.misplacedKey(text).ifPresent(problem -> {
+                        throw new IllegalArgumentException(problem);
+                    });
+                    return Parsers.directory(text);
+                })
                 .emptyIsUnset()
                 .perListener();
     }
 
     private static Property<String> storeType(String name) {
-        return Property.parsed(name, ValueType.STRING, "PEM or PKCS12 or JKS", text -> {
+        return Property.parsed(name, ValueType.STRING, "PEM or PKCS12 or JKS or JCEKS", text -> {
                     String type = text.toUpperCase(Locale.ROOT);
-                    if (!List.of("PEM", "PKCS12", "JKS").contains(type)) {
+                    if (!List.of("PEM", "PKCS12", "JKS", "CASEEXACTJKS", "JCEKS")
+                            .contains(type)) {
                         throw new IllegalArgumentException(
-                                "'" + text + "' is not allowed; must be PEM or PKCS12 or JKS");
+                                "'" + text + "' is not allowed; must be PEM or PKCS12 or JKS or JCEKS");
                     }
                     return type;
                 })
+                .emptyIsUnset()
                 .byDefault("JKS")
                 .perListener()
-                .doc("Need not be set: the broker recognizes all three formats by their content.");
+                .doc("Need not be set: the broker recognizes the formats by their content.");
+    }
+
+    /** Conscrypt is BoringSSL too. */
+    private static Provider provider(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "" -> Provider.AUTO;
+            case "sunjsse" -> Provider.JDK;
+            case "boringssl", "conscrypt" -> Provider.BORINGSSL;
+            default ->
+                throw new IllegalArgumentException("must be SunJSSE or BoringSSL; Flotilla loads no other provider,"
+                        + " and ignoring one, such as for FIPS, would be unsafe");
+        };
     }
 
     private static ClientAuth clientAuth(String text) {
@@ -187,7 +263,7 @@ public final class TlsProperties {
     }
 
     private static boolean verifiesHostNames(String text) {
-        if (!text.isEmpty() && !text.equalsIgnoreCase("https")) {
+        if (!text.isEmpty() && Stream.of("https", "ldap", "ldaps").noneMatch(text::equalsIgnoreCase)) {
             throw new IllegalArgumentException("'" + text + "' is not allowed; must be https, or empty");
         }
         return !text.isEmpty();

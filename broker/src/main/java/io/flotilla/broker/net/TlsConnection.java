@@ -13,11 +13,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.InetSocketAddress;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +52,11 @@ final class TlsConnection extends NettyConnection {
     private @Nullable SslHandler ssl;
 
     private volatile @Nullable X509Certificate peerCertificate;
+    private volatile X509Certificate localCertificate;
     private boolean established;
+
+    /** Whether the version of TLS lets the other side start another handshake, which the JDK's engine would answer. */
+    private boolean renegotiable;
 
     /**
      * The TLS side of a connection.
@@ -73,6 +81,7 @@ final class TlsConnection extends NettyConnection {
         this.handler = handler;
         this.logThrottle = logThrottle;
         this.engines = setup.tls().engines();
+        this.localCertificate = engines.certificate();
         this.listener = setup.listener();
         this.copier = new FileCopier(setup.blocking());
     }
@@ -96,7 +105,7 @@ final class TlsConnection extends NettyConnection {
 
     @Override
     public X509Certificate localCertificate() {
-        return engines.certificate();
+        return localCertificate;
     }
 
     @Override
@@ -111,13 +120,13 @@ final class TlsConnection extends NettyConnection {
         }
         if (handshake.isSuccess()) {
             established = true;
-            peerCertificate = verifiedCertificate();
+            readSession(Objects.requireNonNull(ssl).engine().getSession());
             if (listener != null && !listener.needsLogin()) {
                 authenticated();
             }
             super.channelActive(context);
         } else if (handshake.cause() instanceof SSLException failure) {
-            handshakeFailed(reason(failure));
+            handshakeFailed(failure);
         } else {
             abort(new Closed(Closed.Cause.REMOTE, "closed during the TLS handshake; does that listener use TLS?"));
         }
@@ -141,7 +150,7 @@ final class TlsConnection extends NettyConnection {
             if (established) {
                 abort(new Closed(Closed.Cause.REMOTE, "TLS failed: " + reason(failure)));
             } else if (!isClosing()) {
-                handshakeFailed(reason(failure));
+                handshakeFailed(failure);
             }
         } else {
             super.exceptionCaught(context, cause);
@@ -167,6 +176,21 @@ final class TlsConnection extends NettyConnection {
         }
     }
 
+    private void handshakeFailed(SSLException failure) {
+        String reason = reason(failure);
+        if (listener == null) {
+            if (!(failure instanceof SslHandshakeTimeoutException) && engines.fallBackFor(remote)) {
+                reason += "; the next attempt uses the JDK's engine, which takes more kinds of key";
+            }
+        } else if (reason.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
+            reason += "; the client has no certificate of a trusted authority, or its key is not RSA, P-256 or P-384,"
+                    + " which ssl.provider=BoringSSL requires";
+        } else if (reason.matches(".*Empty (client )?certificate chain.*")) {
+            reason += "; the client has no certificate of a trusted authority, or none that suits this version of TLS";
+        }
+        handshakeFailed(reason);
+    }
+
     private void handshakeFailed(String reason) {
         if (listener != null) {
             logThrottle.log(LOG.atWarn(), "The TLS handshake with {} failed: {}", remoteAddress(), reason);
@@ -177,13 +201,16 @@ final class TlsConnection extends NettyConnection {
         closeLater(why);
     }
 
-    private @Nullable X509Certificate verifiedCertificate() {
+    private void readSession(SSLSession session) {
+        renegotiable = session.getProtocol().equals("TLSv1.2");
+        Certificate[] presented = session.getLocalCertificates();
+        if (presented != null && presented.length > 0) {
+            localCertificate = (X509Certificate) presented[0];
+        }
         try {
-            return ssl == null
-                    ? null
-                    : (X509Certificate) ssl.engine().getSession().getPeerCertificates()[0];
+            peerCertificate = (X509Certificate) session.getPeerCertificates()[0];
         } catch (SSLPeerUnverifiedException noCertificate) {
-            return null;
+            peerCertificate = null;
         }
     }
 
@@ -206,6 +233,9 @@ final class TlsConnection extends NettyConnection {
                 bytes.release();
             } else {
                 context.fireChannelRead(bytes);
+                if (renegotiable && Objects.requireNonNull(ssl).engine().getHandshakeSession() != null) {
+                    abort(new Closed(Closed.Cause.REMOTE, "TLS failed: renegotiation is not supported"));
+                }
             }
         }
 

@@ -110,7 +110,9 @@ final class SaslConnection implements ConnectionHandler {
         if (expecting == Expecting.HANDSHAKE) {
             return isRequest(frame, ApiKey.API_VERSIONS) && ++apiVersionsRequests <= MAX_API_VERSIONS;
         }
-        if (expecting != Expecting.REQUEST || (session.isLimited() && isRequest(frame, ApiKey.SASL_HANDSHAKE))) {
+        // A handshake that may not start a re-authentication passes, and its handler answers ILLEGAL_SASL_STATE.
+        if (expecting != Expecting.REQUEST
+                || (isRequest(frame, ApiKey.SASL_HANDSHAKE) && session.mayReauthenticate())) {
             return false;
         }
         // No timer ends a session: an idle client re-authenticates only when it has something to send.
@@ -141,7 +143,10 @@ final class SaslConnection implements ConnectionHandler {
     }
 
     private void handshake(String mechanism, RequestHeader header) {
-        if (session.begin(mechanism)) {
+        long delayMs = session.reauthenticationDelayMs();
+        if (delayMs > 0) {
+            connection.loop().schedule(() -> handshake(mechanism, header), delayMs);
+        } else if (session.begin(mechanism)) {
             send(new SaslHandshakeResponse(ErrorCode.NONE.code(), authenticator.mechanisms()), header);
             resume(header.requestApiVersion() == 0 ? Expecting.BARE_TOKEN : Expecting.TOKEN);
         } else {

@@ -63,11 +63,9 @@ class KafkaFilesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "ssl.provider",
-                "listener.name.ssl.ssl.engine.factory.class",
-                "sasl.client.callback.handler.class",
+                "ssl.client.auht",
                 "security.providers",
-                "listener.name.sasl_ssl.sasl.login.class",
+                "listener.name.sasl_ssl.sasl.unknown",
                 "create.topic.policy.class.name",
                 "metric.reporters",
                 "config.providers.file.class",

@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.testing.NoLeaks;
@@ -39,7 +40,8 @@ public abstract class DispatcherFixture {
             new TestHandler<>(ApiKey.PRODUCE, false, error -> null);
     final Metrics metrics = new Metrics();
     public final Dispatcher dispatcher = new Dispatcher(
-            new HandlerTable(List.of(heartbeats, fetches, produces), Optional::empty, loop, metrics),
+            new HandlerTable(
+                    List.of(heartbeats, fetches, produces, new SaslHandshakeHandler()), Optional::empty, loop, metrics),
             LIMITS,
             null,
             loop,

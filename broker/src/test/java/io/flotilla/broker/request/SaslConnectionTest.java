@@ -50,6 +50,7 @@ final class SaslConnectionTest extends DispatcherFixture {
                             "listeners", "SASL_PLAINTEXT://127.0.0.1:9092",
                             "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
                             "connections.max.reauth.ms", "60000",
+                            "listener.name.sasl_plaintext.scram-sha-256.connections.max.reauth.ms", "500",
                             "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                                     "org.apache.kafka.common.security.plain.PlainLoginModule required"
                                             + " user_alice=\"a \\\"b\\\";\" user_bob=b0b;"))
@@ -160,6 +161,30 @@ final class SaslConnectionTest extends DispatcherFixture {
         handshake(mechanism, 1);
         assertThat(token("\0bob\0b0b").errorMessage()).contains(message);
         assertThat(sasl.isClosed()).isTrue();
+    }
+
+    @Test
+    void aConnectionReauthenticatesAtMostOnceASecond() {
+        for (int login = 0; login < 2; login++) {
+            assertThat(handshake("PLAIN", 1).errorCode()).isZero();
+            token("\0bob\0b0b");
+        }
+        loop.advance(700);
+        assertThat(handshake("PLAIN", 1).errorCode()).isEqualTo(ErrorCode.ILLEGAL_SASL_STATE.code());
+        assertThat(handshake("PLAIN", 1).errorCode()).isZero();
+        assertThat(token("\0bob\0b0b").errorCode()).isZero();
+    }
+
+    @Test
+    void aSessionShorterThanASecondWaitsForItsReauthentication() {
+        scram("alice", "pencil", "", "");
+        scram("alice", "pencil", "", "");
+        sasl.request(new SaslHandshakeRequest("SCRAM-SHA-256"), 1, 5);
+        loop.advance(699);
+        assertThat(sasl.responses()).isZero();
+        loop.advance(1);
+        assertThat(((SaslHandshakeResponse) sasl.response(ApiKey.SASL_HANDSHAKE, 1, 5)).errorCode())
+                .isZero();
     }
 
     private void assertClosesAtTheNextRequest() {

@@ -2,164 +2,164 @@ package io.flotilla.cli.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.flotilla.broker.net.tls.Pem;
-import java.io.ByteArrayInputStream;
+import io.flotilla.broker.config.Property;
+import io.flotilla.broker.config.TlsProperties;
+import io.flotilla.broker.net.tls.KeySource;
+import io.flotilla.broker.net.tls.KeyStores;
+import io.flotilla.broker.net.tls.OwnKeys;
+import io.flotilla.broker.net.tls.StorePassword;
+import io.flotilla.broker.net.tls.TlsOffer;
+import io.flotilla.client.ClientSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.UnrecoverableKeyException;
 import java.security.cert.X509Certificate;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the keys and certificates that a Kafka client's {@code ssl.*} properties name. The content decides between PEM, PKCS12 and JKS. */
+/** Turns a Kafka client's {@code ssl.*} properties into the TLS of a connection. It loads the same keys and stores as a broker. */
 public final class ClientKeys {
-    private static final String KEY_PASSWORD = "ssl.key.password";
-    private static final String KEYSTORE_PASSWORD = "ssl.keystore.password";
-    private static final String JKS_MAGIC = "\u00fe\u00ed\u00fe\u00ed";
+    /** The names of the properties that have an effect, or that name a format, which the content reveals. */
+    public static final Set<String> PROPERTIES = Stream.of(
+                    TlsProperties.KEYSTORE_LOCATION,
+                    TlsProperties.KEYSTORE_TYPE,
+                    TlsProperties.KEYSTORE_PASSWORD,
+                    TlsProperties.KEY_PASSWORD,
+                    TlsProperties.KEY_LOCATION,
+                    TlsProperties.KEYSTORE_KEY,
+                    TlsProperties.KEYSTORE_CHAIN,
+                    TlsProperties.KEY_MANAGER,
+                    TlsProperties.TRUSTSTORE_LOCATION,
+                    TlsProperties.TRUSTSTORE_TYPE,
+                    TlsProperties.TRUSTSTORE_PASSWORD,
+                    TlsProperties.TRUSTSTORE_CERTIFICATES,
+                    TlsProperties.ENABLED_PROTOCOLS,
+                    TlsProperties.CIPHER_SUITES,
+                    TlsProperties.VERIFY_HOST_NAMES)
+            .map(Property::name)
+            .collect(Collectors.toUnmodifiableSet());
 
     private final Map<String, String> properties;
+    private final Consumer<String> warnings;
 
-    /** A file or an inline text, with one character for each byte. */
-    private record Source(String name, String content) {
-        boolean isPem() {
-            return content.contains("-----BEGIN ");
-        }
-
-        List<X509Certificate> certificates() throws IOException {
-            try {
-                return Pem.certificates(content);
-            } catch (IOException e) {
-                throw new IOException(name + " " + e.getMessage(), e);
-            }
-        }
-    }
-
-    private ClientKeys(Map<String, String> properties) {
+    private ClientKeys(Map<String, String> properties, Consumer<String> warnings) {
         this.properties = properties;
+        this.warnings = warnings;
     }
 
     /**
-     * Returns a context with the configured trust store, or else the JDK's, and with the client's certificate if there is one.
+     * Returns TLS with the configured trust store, or else the JDK's, and with the client's certificate if there is one.
      *
+     * @param warnings takes a sentence for each key or cipher suite that is skipped
      * @throws IOException naming the property and what is wrong with it
      */
-    public static SSLContext load(Map<String, String> properties) throws IOException {
-        ClientKeys keys = new ClientKeys(properties);
+    public static ClientSecurity.Tls load(Map<String, String> properties, Consumer<String> warnings)
+            throws IOException {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.keyManagers(), keys.trustManagers(), null);
-            return context;
-        } catch (UnrecoverableKeyException e) {
-            throw new IOException(KEY_PASSWORD + " does not unlock the key", e);
+            return new ClientKeys(properties, warnings).tls();
         } catch (GeneralSecurityException e) {
             throw new IOException("the ssl.* properties are not usable: " + e.getMessage(), e);
         }
     }
 
-    private TrustManager @Nullable [] trustManagers() throws IOException, GeneralSecurityException {
-        Source source = source("ssl.truststore.location", "ssl.truststore.certificates");
+    private ClientSecurity.Tls tls() throws IOException, GeneralSecurityException {
+        OwnKeys keys = keys();
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                keys == null ? null : keys.managers().getKeyManagers(),
+                KeyStores.trusting(authorities()).getTrustManagers(),
+                null);
+        List<String> suites = text(TlsProperties.CIPHER_SUITES) == null
+                ? List.of(context.getDefaultSSLParameters().getCipherSuites())
+                : value(TlsProperties.CIPHER_SUITES);
+        TlsOffer offer = TlsOffer.of(value(TlsProperties.ENABLED_PROTOCOLS), suites, keys);
+        offer.warnings().forEach(warnings);
+        if (offer.keyProblem() != null) {
+            warnings.accept("presenting no certificate: " + offer.keyProblem());
+        }
+        boolean verifiesHostName = !"".equals(properties.get(TlsProperties.VERIFY_HOST_NAMES.name()));
+        return new ClientSecurity.Tls(context, verifiesHostName, offer.versions(), offer.suites());
+    }
+
+    private @Nullable List<X509Certificate> authorities() throws IOException {
+        KeySource source = source(TlsProperties.TRUSTSTORE_LOCATION, TlsProperties.TRUSTSTORE_CERTIFICATES);
         if (source == null) {
             return null;
         }
-        KeyStore store = source.isPem() ? emptyStore() : open(source, "ssl.truststore.password");
-        if (source.isPem()) {
-            for (X509Certificate certificate : source.certificates()) {
-                store.setCertificateEntry("ca-" + store.size(), certificate);
-            }
+        StorePassword password = password(TlsProperties.TRUSTSTORE_PASSWORD);
+        List<X509Certificate> authorities = KeyStores.authorities(source, password);
+        if (authorities.isEmpty()) {
+            throw new IOException(KeyStores.whyEmpty(source, password));
         }
-        boolean trustsAny = false;
-        for (String alias : Collections.list(store.aliases())) {
-            trustsAny |= store.getCertificate(alias) != null;
-        }
-        if (!trustsAny) {
-            throw new IOException(source.name() + " has no certificate; a PKCS12 file needs ssl.truststore.password");
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
+        return authorities;
     }
 
-    private KeyManager @Nullable [] keyManagers() throws IOException, GeneralSecurityException {
-        Source source = source("ssl.keystore.location", "ssl.keystore.certificate.chain");
-        if (source == null) {
+    private @Nullable OwnKeys keys() throws IOException {
+        KeySource store = source(TlsProperties.KEYSTORE_LOCATION, TlsProperties.KEYSTORE_CHAIN);
+        if (store == null) {
             return null;
         }
-        char[] password = password(properties.containsKey(KEY_PASSWORD) ? KEY_PASSWORD : KEYSTORE_PASSWORD);
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        if (source.isPem()) {
-            List<X509Certificate> chain = source.certificates();
-            KeyStore store = emptyStore();
-            store.setKeyEntry(
-                    "client", pemKey(source, password, chain), new char[0], chain.toArray(X509Certificate[]::new));
-            factory.init(store, new char[0]);
-        } else if (properties.containsKey(KEYSTORE_PASSWORD)) {
-            factory.init(open(source, KEYSTORE_PASSWORD), password);
-        } else {
-            throw new IOException(source.name() + " needs " + KEYSTORE_PASSWORD);
-        }
-        return factory.getKeyManagers();
+        OwnKeys keys = OwnKeys.load(
+                store,
+                source(TlsProperties.KEY_LOCATION, TlsProperties.KEYSTORE_KEY),
+                password(TlsProperties.KEYSTORE_PASSWORD),
+                password(TlsProperties.KEY_PASSWORD),
+                keyManager());
+        keys.skipped().forEach(why -> warnings.accept("skipping a key: " + why));
+        return keys;
     }
 
-    private PrivateKey pemKey(Source certificates, char @Nullable [] password, List<X509Certificate> chain)
-            throws IOException {
-        Source key = Objects.requireNonNullElse(source("ssl.key.location", "ssl.keystore.key"), certificates);
+    /** The algorithm only chooses among the store's keys, so an unknown one is no reason to stop. */
+    private String keyManager() {
         try {
-            return Pem.privateKey(key.content(), password, chain.get(0).getPublicKey());
-        } catch (IOException e) {
-            throw new IOException(key.name() + " " + e.getMessage(), e);
+            return value(TlsProperties.KEY_MANAGER);
+        } catch (IOException unknown) {
+            warnings.accept(TlsProperties.KEY_MANAGER + " has no effect: the JDK has only SunX509 and PKIX");
+            return TlsProperties.KEY_MANAGER.defaultValue();
         }
     }
 
-    private KeyStore open(Source source, String passwordProperty) throws IOException {
+    private <T> T value(Property<T> property) throws IOException {
+        String text = text(property);
         try {
-            KeyStore store = KeyStore.getInstance(source.content().startsWith(JKS_MAGIC) ? "JKS" : "PKCS12");
-            store.load(new ByteArrayInputStream(source.content().getBytes(ISO_8859_1)), password(passwordProperty));
-            return store;
-        } catch (IOException | GeneralSecurityException e) {
-            throw new IOException(
-                    e.getCause() instanceof UnrecoverableKeyException
-                            ? source.name() + " cannot be opened: " + passwordProperty + " is wrong"
-                            : source.name() + " is not in PEM, PKCS12 or JKS format",
-                    e);
+            return text == null ? property.defaultValue() : Objects.requireNonNull(property.parse(text));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(property + ": " + e.getMessage(), e);
         }
     }
 
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("JKS");
-        store.load(null, null);
-        return store;
+    private StorePassword password(Property<?> property) {
+        return new StorePassword(property.name(), text(property));
     }
 
-    private char @Nullable [] password(String property) {
-        String password = properties.get(property);
-        return password == null ? null : password.toCharArray();
+    /** An empty value means the same as no line. */
+    private @Nullable String text(Property<?> property) {
+        String text = properties.get(property.name());
+        return text == null || text.isBlank() ? null : text;
     }
 
-    private @Nullable Source source(String location, String inline) throws IOException {
-        String text = properties.get(inline);
+    private @Nullable KeySource source(Property<String> location, Property<?> inline) throws IOException {
+        String text = text(inline);
         if (text != null) {
-            return new Source(inline, text);
+            return new KeySource(inline.name(), text);
         }
-        String file = properties.get(location);
-        if (file == null) {
+        if (text(location) == null) {
             return null;
         }
+        String file = value(location);
         String name = file + " (" + location + ")";
         try {
-            return new Source(name, Files.readString(Path.of(file), ISO_8859_1));
-        } catch (IOException e) {
+            return new KeySource(name, Files.readString(Path.of(file), ISO_8859_1));
+        } catch (IOException | InvalidPathException e) {
             throw new IOException(name + " does not exist or is not readable", e);
         }
     }

@@ -21,6 +21,8 @@ import io.flotilla.broker.net.NettyNetwork;
 import io.flotilla.broker.net.NettyScheduler;
 import io.flotilla.broker.net.NetworkLimits;
 import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.itests.real.TestKeys.Authority;
+import io.flotilla.itests.real.TestKeys.Kind;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
@@ -33,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,6 +43,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,7 +142,8 @@ final class TlsNetworkTest {
     @CsvSource({"true, TLSv1.2", "true, TLSv1.3", "false, TLSv1.2", "false, TLSv1.3"})
     void carriesFramesFromMemoryAndFilesThroughAPause(boolean boringSsl, String version) throws Exception {
         preferNative = boringSsl;
-        ListenerTls server = tls("ssl.client.auth", "required", "ssl.enabled.protocols", version);
+        ListenerTls server =
+                tls("ssl.client.auth", "required", "ssl.enabled.protocols", version, "ssl.provider", "BoringSSL");
         if (System.getProperty("os.name").equals("Linux")) {
             assertThat(server.engines().implementation()).contains(boringSsl ? "BoringSSL" : "JDK");
         }
@@ -183,6 +189,59 @@ final class TlsNetworkTest {
         assertThat(dial("localhost", port, tls("ssl.endpoint.identification.algorithm", ""))
                         .connection())
                 .isNotNull();
+    }
+
+    @Test
+    void aBrokerReachesOneWhoseKeyBoringSslDoesNotKnow() throws Exception {
+        Authority root = Authority.root(Kind.P_256);
+        Path trust = Files.writeString(directory.resolve("root.pem"), root.own().chainPem());
+        Path usual = Files.writeString(
+                directory.resolve("usual.pem"), root.issue(Kind.P_384).pem());
+        Path rare = Files.writeString(
+                directory.resolve("rare.pem"), root.issue(Kind.ED25519).pem());
+        ListenerTls client = tls(KEYSTORE, usual, "ssl.truststore.location", trust);
+        assumeTrue(client.engines().implementation().contains("BoringSSL"), "BoringSSL does not load here");
+        int port = listen(tls(KEYSTORE, rare, "ssl.truststore.location", trust, "ssl.client.auth", "required"));
+
+        assertThat(dial("127.0.0.1", port, client).closed.get(30, SECONDS).detail())
+                .contains("the next attempt uses the JDK's engine");
+        assertThat(dial("127.0.0.1", port, client)
+                        .connection()
+                        .peerCertificate()
+                        .getSubjectX500Principal())
+                .hasToString("CN=ED25519");
+    }
+
+    /** The proof of the shared secret covers this certificate. */
+    @Test
+    void aListenerWithSeveralKeysKnowsWhichItPresented() throws Exception {
+        Authority root = Authority.root(Kind.P_256);
+        Path trust = Files.writeString(directory.resolve("root.pem"), root.own().chainPem());
+        String store = TestKeys.save(
+                directory, TestKeys.keyStore("PKCS12", "", root.issue(Kind.DSA), root.issue(Kind.P_384)), "");
+        ListenerTls both = tls(KEYSTORE, store, "ssl.truststore.location", trust);
+        int port = listen(both);
+
+        for (int resumed = 0; resumed < 2; resumed++) {
+            X509Certificate seen = dial("127.0.0.1", port, both).connection().peerCertificate();
+            assertThat(accepted.poll(30, SECONDS).connection().localCertificate())
+                    .isEqualTo(seen)
+                    .isNotEqualTo(both.engines().certificate());
+        }
+    }
+
+    @Test
+    void aRenegotiationClosesTheConnection() throws Exception {
+        ListenerTls server = tls("ssl.client.auth", "requested", "ssl.enabled.protocols", "TLSv1.2");
+        SSLSocketFactory sockets = server.engines().anonymousClient().getSocketFactory();
+        try (SSLSocket socket = (SSLSocket) sockets.createSocket("127.0.0.1", listen(server))) {
+            socket.startHandshake();
+            End end = accepted.poll(30, SECONDS);
+            end.connection();
+            socket.startHandshake();
+
+            assertThat(end.closed.get(30, SECONDS).detail()).contains("renegotiation");
+        }
     }
 
     @Test
@@ -252,7 +311,7 @@ final class TlsNetworkTest {
         assertThatThrownBy(() -> tls(KEYSTORE, CA_FILE)).hasMessageContaining("has 0 private keys");
         assertThatThrownBy(() -> tls(KEYSTORE, directory.resolve("absent"))).hasMessageContaining("does not exist");
         assertThatThrownBy(() -> tls(KEYSTORE, Files.writeString(directory.resolve("text"), "text")))
-                .hasMessageContaining("is not in PEM, PKCS12 or JKS format");
+                .hasMessageContaining("is not in PEM, PKCS12, JKS or JCEKS format");
         assertThatThrownBy(() -> tls("ssl.cipher.suites", "ROT13")).hasMessageContaining("'ROT13' is not supported");
     }
 

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * SaslHandshake (17) where no login can start: on a listener without SASL, or in a session that never ends. Java's client gives up with
- * this reason; were the connection closed, it would retry forever. The connection itself answers the handshake of a login.
+ * SaslHandshake (17) where no login can start: on a listener without SASL, in a session that never ends, or within a second of a
+ * re-authentication. Java's client gives up with this reason; were the connection closed, it would retry forever.
+ * The connection itself answers the handshake of a login.
  */
 public final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest, SaslHandshakeResponse> {
     @Override

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param name the property, and its file if it has one, for messages
  * @param content one character for each byte
  */
-record KeySource(String name, String content) {
+public record KeySource(String name, String content) {
     private static final int MAX_BYTES = 16 << 20;
+    private static final String JKS_MAGIC = "\u00fe\u00ed\u00fe\u00ed";
+    private static final String JCEKS_MAGIC = "\u00ce\u00ce\u00ce\u00ce";
 
     /** Reads whichever of the two properties is set; null if neither is. Blocks. */
     static @Nullable KeySource read(
@@ -49,7 +53,35 @@ record KeySource(String name, String content) {
     }
 
     boolean isPem() {
-        return content.contains("-----BEGIN ");
+        return !content.startsWith(JKS_MAGIC) && !content.startsWith(JCEKS_MAGIC) && Pem.hasBlock(text());
+    }
+
+    /** Returns the type of key store that the content starts like; null for none. */
+    @Nullable
+    String storeType() {
+        if (content.startsWith(JKS_MAGIC)) {
+            // The same format as JKS, but it also finds aliases with capitals.
+            return "CaseExactJKS";
+        }
+        if (content.startsWith(JCEKS_MAGIC)) {
+            return "JCEKS";
+        }
+        boolean derSequence = content.startsWith("0");
+        return derSequence ? "PKCS12" : null;
+    }
+
+    /** Returns the content as text. Windows PowerShell saves text as UTF-16. */
+    String text() {
+        boolean utf16 = content.startsWith("\u00ff\u00fe") || content.startsWith("\u00fe\u00ff");
+        return utf16 ? new String(bytes(), StandardCharsets.UTF_16) : content;
+    }
+
+    List<X509Certificate> pemCertificates() throws IOException {
+        try {
+            return Pem.certificates(text());
+        } catch (IOException e) {
+            throw blame(e);
+        }
     }
 
     byte[] bytes() {

@@ -72,6 +72,7 @@ public final class ListenerTls implements TlsContext {
 
     private void announce() {
         TlsEngines current = engines;
+        current.warnings().forEach(warning -> LOG.warn("Listener {}: {}", settings.name(), warning));
         String subject = current.certificate().getSubjectX500Principal().getName();
         if (current.expiry().toEpochMilli() < clock.millis()) {
             LOG.warn(

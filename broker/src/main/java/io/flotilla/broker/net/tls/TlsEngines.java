@@ -13,61 +13,59 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Creates the TLS handlers of one listener for one version of its key and certificates. Thread-safe. */
+/**
+ * Creates the TLS handlers of one listener for one version of its keys and certificates. BoringSSL is faster, but verifies only RSA,
+ * P-256 and P-384 keys, and Netty cannot widen that. So the JDK's engine serves wherever another kind may appear. Thread-safe.
+ */
 public final class TlsEngines {
-    private static final List<String> TLS_13_SUITES =
-            List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
-
-    private static final List<String> DEFAULT_SUITES = Stream.concat(
-                    TLS_13_SUITES.stream(),
-                    Stream.of("AES_128_GCM_SHA256", "AES_256_GCM_SHA384", "CHACHA20_POLY1305_SHA256")
-                            .flatMap(cipher ->
-                                    Stream.of("TLS_ECDHE_ECDSA_WITH_" + cipher, "TLS_ECDHE_RSA_WITH_" + cipher)))
-            .toList();
-
     /** Everything else has left by then; a client that reads nothing must not keep its socket open. */
     private static final long CLOSE_NOTIFY_MS = 100;
 
-    private final List<X509Certificate> chain;
-    private final List<X509Certificate> trusted;
-    private final SslProvider provider;
+    private static final int MAX_REMEMBERED_BROKERS = 1024;
+
+    private final KeyMaterial material;
+    private final ListenerSettings settings;
+    private final List<String> warnings;
     private final SslContext server;
     private final SslContext client;
 
-    /** Takes BoringSSL if that is preferred, has loaded, and can keep to the cipher suites; the JDK's engine otherwise. */
+    /** The same as {@link #client} unless that is BoringSSL. */
+    private final SslContext jdkClient;
+
+    /** The brokers with which a handshake of BoringSSL has failed, as host:port. */
+    private final Set<String> needJdk = ConcurrentHashMap.newKeySet();
+
     TlsEngines(KeyMaterial material, ListenerSettings settings, boolean preferNative) throws IOException {
-        List<String> suites = suites(settings);
-        this.chain = material.chain;
-        this.trusted = material.trusted;
-        this.provider = preferNative && boringSslSupports(suites) ? SslProvider.OPENSSL : SslProvider.JDK;
-        ClientAuth clientAuth =
-                switch (settings.clientAuth()) {
-                    case NONE -> ClientAuth.NONE;
-                    case REQUESTED -> ClientAuth.OPTIONAL;
-                    case REQUIRED -> ClientAuth.REQUIRE;
-                };
-        this.server = build(
-                SslContextBuilder.forServer(material.key, chain).clientAuth(clientAuth), material, settings, suites);
-        this.client = build(
-                SslContextBuilder.forClient()
-                        .keyManager(material.key, chain)
-                        .endpointIdentificationAlgorithm(
-                                settings.get(TlsProperties.VERIFY_HOST_NAMES) ? "HTTPS" : null),
-                material,
-                settings,
-                suites);
+        this.material = material;
+        this.settings = settings;
+        TlsOffer jdkOffer = offer(TlsOffer.JDK_SUITES);
+        TlsOffer nativeOffer = offer(TlsOffer.USUAL_SUITES);
+        this.warnings = new ArrayList<>(material.warnings());
+        if (jdkOffer.keyProblem() != null) {
+            throw new IOException(jdkOffer.keyProblem());
+        }
+        if (settings.get(TlsProperties.CIPHER_SUITES) != null) {
+            warnings.addAll(jdkOffer.warnings());
+        }
+        TlsProperties.Provider provider = settings.get(TlsProperties.PROVIDER);
+        boolean dialsNatively = preferNative && provider != TlsProperties.Provider.JDK && suitsBoringSsl(nativeOffer);
+        boolean acceptsNatively = dialsNatively
+                && (provider == TlsProperties.Provider.BORINGSSL
+                        || settings.clientAuth() == TlsProperties.ClientAuth.NONE);
+        this.server = acceptsNatively ? server(SslProvider.OPENSSL, nativeOffer) : server(SslProvider.JDK, jdkOffer);
+        this.jdkClient = client(SslProvider.JDK, jdkOffer);
+        this.client = dialsNatively ? client(SslProvider.OPENSSL, nativeOffer) : jdkClient;
         if (client.sessionContext() instanceof OpenSslSessionContext sessions) {
             // Links between brokers last long, so resuming saves nothing.
             sessions.setSessionCacheEnabled(false);
@@ -84,94 +82,120 @@ public final class TlsEngines {
 
     /** Returns a handler for a connection to another broker, whose certificate must name the address's host. */
     public SslHandler connect(ByteBufAllocator allocator, InetSocketAddress address) {
-        SslHandler handler = client.newHandler(allocator, address.getHostString(), address.getPort());
+        SslContext context = needJdk.contains(name(address)) ? jdkClient : client;
+        SslHandler handler = context.newHandler(allocator, address.getHostString(), address.getPort());
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
         return handler;
     }
 
-    /** Returns a context for a client in this process. It trusts what the listener trusts and the listener's own chain, and has no key. */
+    /**
+     * Makes later connections to a broker use the JDK's engine, after a failed handshake: BoringSSL may not know the kind of its key.
+     *
+     * @return false if they already did
+     */
+    public boolean fallBackFor(InetSocketAddress address) {
+        if (needJdk.size() >= MAX_REMEMBERED_BROKERS) {
+            needJdk.clear();
+        }
+        return isNative(client) && needJdk.add(name(address));
+    }
+
+    /** Returns a context for a client in this process. It trusts what the listener trusts and the listener's own chains, and has no key. */
     public SSLContext anonymousClient() {
         try {
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            List<X509Certificate> anchors = new ArrayList<>(chain);
-            anchors.addAll(trusted);
-            if (trusted.isEmpty()) {
-                trust.init((KeyStore) null);
-                anchors.addAll(List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()));
-            }
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate anchor : anchors) {
-                store.setCertificateEntry(Integer.toString(store.size()), anchor);
-            }
-            trust.init(store);
+            List<X509Certificate> anchors = new ArrayList<>(material.keys().certificates());
+            X509TrustManager trusted =
+                    (X509TrustManager) KeyStores.trusting(material.trusted()).getTrustManagers()[0];
+            anchors.addAll(List.of(trusted.getAcceptedIssuers()));
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, KeyStores.trusting(anchors).getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this JDK has no TLS", e);
         }
     }
 
-    /** Returns the certificate that the handlers present. */
+    /** Returns the certificate of the first key. If there are several, each handshake chooses one. */
     public X509Certificate certificate() {
-        return chain.get(0);
+        return material.keys().certificates().get(0);
     }
 
-    /** Returns when the first certificate of the chain expires. */
+    /** Returns when the first of the listener's own certificates expires. */
     public Instant expiry() {
-        return chain.stream()
+        return material.keys().certificates().stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
     }
 
-    /** Returns the name of the TLS implementation. */
+    /** Returns the name of the TLS implementation of accepted connections. */
     public String implementation() {
-        return provider == SslProvider.JDK ? "the JDK's engine" : OpenSsl.versionString();
+        return isNative(server) ? OpenSsl.versionString() : "the JDK's engine";
     }
 
-    private SslContext build(
-            SslContextBuilder builder, KeyMaterial material, ListenerSettings settings, List<String> suites)
-            throws IOException {
-        if (!material.trusted.isEmpty()) {
-            builder.trustManager(material.trusted);
-        }
-        List<String> versions = settings.get(TlsProperties.ENABLED_PROTOCOLS).stream()
-                .filter(version ->
-                        suites.stream().anyMatch(suite -> TLS_13_SUITES.contains(suite) == version.equals("TLSv1.3")))
-                .toList();
-        if (versions.isEmpty()) {
-            throw new IOException(settings.key(TlsProperties.CIPHER_SUITES) + " has no suite for "
-                    + settings.get(TlsProperties.ENABLED_PROTOCOLS));
-        }
-        return builder.sslProvider(provider).protocols(versions).ciphers(suites).build();
+    /** Returns a sentence for each key, store or suite that loaded and will not work. */
+    List<String> warnings() {
+        return warnings;
     }
 
-    private static List<String> suites(ListenerSettings settings) throws IOException {
-        List<String> suites = settings.get(TlsProperties.CIPHER_SUITES);
-        if (suites == null) {
-            return DEFAULT_SUITES;
-        }
+    private SslContext server(SslProvider provider, TlsOffer offer) throws IOException {
+        ClientAuth clientAuth =
+                switch (settings.clientAuth()) {
+                    case NONE -> ClientAuth.NONE;
+                    case REQUESTED -> ClientAuth.OPTIONAL;
+                    case REQUIRED -> ClientAuth.REQUIRE;
+                };
+        OwnKeys.Entry only = material.keys().entries().get(0);
+        SslContextBuilder builder = provider == SslProvider.JDK
+                ? SslContextBuilder.forServer(material.keys().managers())
+                : SslContextBuilder.forServer(only.key(), only.chain());
+        return build(builder.clientAuth(clientAuth), provider, offer);
+    }
+
+    private SslContext client(SslProvider provider, TlsOffer offer) throws IOException {
+        OwnKeys.Entry only = material.keys().entries().get(0);
+        SslContextBuilder builder = provider == SslProvider.JDK
+                ? SslContextBuilder.forClient().keyManager(material.keys().managers())
+                : SslContextBuilder.forClient().keyManager(only.key(), only.chain());
+        builder.endpointIdentificationAlgorithm(settings.get(TlsProperties.VERIFY_HOST_NAMES) ? "HTTPS" : null);
+        return build(builder, provider, offer);
+    }
+
+    private SslContext build(SslContextBuilder builder, SslProvider provider, TlsOffer offer) throws IOException {
         try {
-            List<String> known =
-                    List.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites());
-            for (String suite : suites) {
-                if (!known.contains(suite)) {
-                    throw new IOException(settings.key(TlsProperties.CIPHER_SUITES) + ": '" + suite
-                            + "' is not supported; use standard names such as " + TLS_13_SUITES.get(0));
-                }
-            }
-        } catch (NoSuchAlgorithmException e) {
-            throw new IOException("this JDK has no TLS", e);
+            return builder.trustManager(KeyStores.trusting(material.trusted()))
+                    .sslProvider(provider)
+                    .protocols(offer.versions())
+                    .ciphers(offer.suites())
+                    .build();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the trusted certificates are not usable: " + e.getMessage(), e);
         }
-        return suites;
+    }
+
+    private TlsOffer offer(List<String> defaultSuites) throws IOException {
+        return TlsOffer.of(
+                settings.get(TlsProperties.ENABLED_PROTOCOLS),
+                Objects.requireNonNullElse(settings.get(TlsProperties.CIPHER_SUITES), defaultSuites),
+                material.keys());
     }
 
     /** BoringSSL offers all suites of TLS 1.3 or none. */
-    private static boolean boringSslSupports(List<String> suites) {
-        return OpenSsl.isAvailable()
+    private boolean suitsBoringSsl(TlsOffer offer) {
+        List<String> suites = offer.suites();
+        return material.keys().entries().size() == 1
+                && material.keys().certificates().stream().allMatch(KeyKinds::suitsBoringSsl)
+                && OpenSsl.isAvailable()
                 && suites.stream().allMatch(OpenSsl::isCipherSuiteAvailable)
-                && (suites.containsAll(TLS_13_SUITES) || suites.stream().noneMatch(TLS_13_SUITES::contains));
+                && (suites.containsAll(TlsOffer.TLS_13_SUITES)
+                        || suites.stream().noneMatch(TlsOffer.TLS_13_SUITES::contains));
+    }
+
+    private static boolean isNative(SslContext context) {
+        return context.sessionContext() instanceof OpenSslSessionContext;
+    }
+
+    private static String name(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
     }
 }

@@ -1,4 +1,4 @@
-/** Loads keys and certificates, and turns them into the TLS engines of a listener. */
+/** Loads keys and certificates for brokers and the command line, and turns them into the TLS engines of a listener. */
 @NullMarked
 package io.flotilla.broker.net.tls;
 

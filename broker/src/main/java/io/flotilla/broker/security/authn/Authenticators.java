@@ -15,9 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Builds the {@link Authenticator} of each listener, and owns what they share. Thread-safe. */
 public final class Authenticators {
+    private static final Logger LOG = LoggerFactory.getLogger(Authenticators.class);
     private static final int NONCE_BYTES = 18;
 
     private final Supplier<Optional<ScramUsers>> users;
@@ -47,7 +50,10 @@ public final class Authenticators {
     public Authenticator open(ListenerSettings settings) {
         Map<String, Supplier<SaslExchange>> mechanisms = new LinkedHashMap<>();
         if (settings.protocol().usesSasl()) {
-            settings.get(SaslProperties.MECHANISMS).forEach(name -> mechanisms.put(name, mechanism(name, settings)));
+            SaslProperties.offered(settings).forEach(name -> mechanisms.put(name, mechanism(name, settings)));
+            if (settings.get(SaslProperties.MECHANISMS).contains(SaslProperties.GSSAPI)) {
+                LOG.warn("Listener {} offers only {}: GSSAPI is not supported", settings.name(), mechanisms.keySet());
+            }
         }
         return new Authenticator(settings, mechanisms, events, clock);
     }

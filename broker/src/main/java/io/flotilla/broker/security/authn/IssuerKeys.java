@@ -1,7 +1,7 @@
 package io.flotilla.broker.security.authn;
 
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
@@ -11,6 +11,7 @@ import java.net.URI;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,7 @@ final class IssuerKeys {
     private static final long RETRY_MS = 10_000;
     private static final int TIMEOUT_MS = 5_000;
     private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_LOGGED_CHARACTERS = 1_000;
 
     private final URI url;
     private final EventLoop loop;
@@ -36,7 +38,10 @@ final class IssuerKeys {
     private final Clock clock;
     private final LogThrottle logThrottle;
     private final PeriodicTask periodic;
-    private volatile JWKSet keys = new JWKSet();
+    private volatile List<IssuerKey> keys = List.of();
+
+    /** The last fetch's unusable keys, so that the log names them once. */
+    private volatile List<String> skipped = List.of();
 
     // Only the loop touches these.
     /** The callers that the next fetch answers. A fetch that is under way may have missed the key that they need. */
@@ -65,7 +70,7 @@ final class IssuerKeys {
     }
 
     /** Returns the keys of the last successful fetch; none before the first. */
-    JWKSet current() {
+    List<IssuerKey> current() {
         return keys;
     }
 
@@ -107,14 +112,39 @@ final class IssuerKeys {
 
     private boolean fetch() {
         try {
-            keys = JWKSet.parse(new DefaultResourceRetriever(TIMEOUT_MS, TIMEOUT_MS, MAX_BYTES)
-                            .retrieveResource(url.toURL())
-                            .getContent())
-                    .toPublicJWKSet();
+            keys = usableKeys(new DefaultResourceRetriever(TIMEOUT_MS, TIMEOUT_MS, MAX_BYTES)
+                    .retrieveResource(url.toURL())
+                    .getContent());
             return true;
         } catch (IOException | ParseException | RuntimeException e) {
             logThrottle.log(LOG.atWarn(), "Failed to fetch the OAuth issuer's keys from {}: {}", url, e.toString());
             return false;
         }
+    }
+
+    /** A key that cannot be used does not affect the others (RFC 7517, section 5). */
+    private List<IssuerKey> usableKeys(String json) throws ParseException {
+        if (!(JSONObjectUtils.parse(json).get("keys") instanceof List<?> members)) {
+            throw new ParseException("the document has no array named keys", 0);
+        }
+        List<IssuerKey> usable = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (Object member : members) {
+            if (member instanceof Map<?, ?> jwk && IssuerKey.isForSignatures(jwk)) {
+                try {
+                    usable.add(IssuerKey.parse(jwk));
+                } catch (ParseException e) {
+                    problems.add("kid " + jwk.get("kid") + ": " + e.getMessage());
+                }
+            }
+        }
+        if (!problems.isEmpty() && !problems.equals(skipped)) {
+            String text = String.join("; ", problems).replaceAll("\\p{Cntrl}", "?");
+            LOG.warn(
+                    "Skipping unusable keys of the OAuth issuer: {}",
+                    text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARACTERS)));
+        }
+        skipped = problems;
+        return List.copyOf(usable);
     }
 }

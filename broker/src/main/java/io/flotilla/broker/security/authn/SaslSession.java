@@ -22,6 +22,11 @@ public final class SaslSession {
     /** The syntax of RFC 4422; any other name stays out of the logs. */
     private static final Pattern MECHANISM_NAME = Pattern.compile("[A-Z0-9_-]{1,20}");
 
+    private static final long REAUTHENTICATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Clients renew a session after 80 % of its lifetime at the earliest. */
+    private static final long SHORT_SESSION_MS = 1_250;
+
     private final ListenerSettings settings;
     private final Map<String, Supplier<SaslExchange>> mechanisms;
     private final String address;
@@ -35,6 +40,7 @@ public final class SaslSession {
     private @Nullable String user;
 
     private long loggedInNanos;
+    private long nextReauthenticationNanos;
     private long lifetimeMs = Success.UNLIMITED;
 
     SaslSession(
@@ -48,10 +54,14 @@ public final class SaslSession {
         this.address = address;
         this.events = events;
         this.clock = clock;
+        this.nextReauthenticationNanos = clock.nanoTime();
     }
 
     /** Starts a login. Returns false, and reports the failure, if the listener does not offer the mechanism. */
     public boolean begin(String requested) {
+        if (user != null) {
+            nextReauthenticationNanos = clock.nanoTime() + REAUTHENTICATION_INTERVAL_NANOS;
+        }
         Supplier<SaslExchange> offered = mechanisms.get(requested);
         if (offered == null) {
             mechanism = MECHANISM_NAME.matcher(requested).matches() ? requested : "malformed";
@@ -90,9 +100,18 @@ public final class SaslSession {
         events.failed(settings.name(), address, mechanism, Failure.of(user, reason));
     }
 
-    /** Whether the session has an end, so that the client may re-authenticate. */
-    public boolean isLimited() {
-        return lifetimeMs != Success.UNLIMITED;
+    /**
+     * Whether the client may ask for a re-authentication now: its session has an end, and it has started none in the last second. A
+     * session too short for that rule may always ask, and waits for {@link #reauthenticationDelayMs}.
+     */
+    public boolean mayReauthenticate() {
+        return isLimited() && (lifetimeMs <= SHORT_SESSION_MS || reauthenticationDelayMs() == 0);
+    }
+
+    /** Returns the milliseconds until the next login may begin. */
+    public long reauthenticationDelayMs() {
+        long nanos = nextReauthenticationNanos - clock.nanoTime();
+        return nanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nanos - 1) + 1;
     }
 
     /** Returns whether the session still holds; if not, reports its expiry. */
@@ -102,6 +121,10 @@ public final class SaslSession {
             return false;
         }
         return true;
+    }
+
+    private boolean isLimited() {
+        return lifetimeMs != Success.UNLIMITED;
     }
 
     private SaslStep broke(Throwable cause) {

@@ -1,31 +1,32 @@
 package io.flotilla.broker.security.authn;
 
-import com.nimbusds.jose.JOSEException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
-import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.SignedJWT;
 import io.flotilla.broker.config.ListenerSettings;
 import io.flotilla.broker.config.SaslProperties;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.security.authn.SaslMessages.Bearer;
 import io.flotilla.broker.security.authn.SaslStep.Failure;
-import java.security.Key;
 import java.text.ParseException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Decides whether a JWT proves an identity: by its algorithm, signature, issuer, audience and times. It reads no claim before the
- * signature is verified, and never takes a key or a URL from the token. Thread-safe.
+ * signature is verified, and never takes a key or a URL from the token. Of the header it reads only {@code alg}, {@code kid} and
+ * {@code crit}. Thread-safe.
  */
 final class TokenValidator {
     /** The one failure that newer keys can cure. */
     static final SaslStep UNKNOWN_KEY = Failure.of(null, "no key of the issuer verifies the token's signature");
+
+    private static final SaslStep MALFORMED = Failure.of(null, "the token is not a signed JWT");
 
     private final Set<JWSAlgorithm> algorithms;
     private final String issuer;
@@ -47,27 +48,37 @@ final class TokenValidator {
     }
 
     /** Returns a success or a failure. Takes up to milliseconds, so never call it on an event loop. */
-    SaslStep validate(Bearer message, JWKSet keys) {
+    SaslStep validate(Bearer message, List<IssuerKey> keys) {
+        String[] parts = message.token().split("\\.", -1);
+        if (parts.length != 3 || parts[2].isEmpty()) {
+            return MALFORMED;
+        }
         try {
-            SignedJWT token = SignedJWT.parse(message.token());
-            if (!algorithms.contains(token.getHeader().getAlgorithm())) {
+            Map<String, Object> header = JSONObjectUtils.parse(new Base64URL(parts[0]).decodeToString());
+            JWSAlgorithm algorithm = JWSAlgorithm.parse(String.valueOf(header.get("alg")));
+            if (!algorithms.contains(algorithm)) {
                 return Failure.of(null, "the token's algorithm is not in " + SaslProperties.ALGORITHMS);
             }
-            return isSigned(token, keys) ? checkClaims(token.getJWTClaimsSet(), message) : UNKNOWN_KEY;
-        } catch (ParseException | JOSEException | RuntimeException e) {
+            if (needsExtension(header)) {
+                return Failure.of(null, "the token's header requires an extension (crit) that is not supported");
+            }
+            byte[] signed = (parts[0] + "." + parts[1]).getBytes(UTF_8);
+            Base64URL signature = new Base64URL(parts[2]);
+            return keys.stream().anyMatch(key -> key.verifies(header.get("kid"), algorithm, signed, signature))
+                    ? checkClaims(JWTClaimsSet.parse(new Base64URL(parts[1]).decodeToString()), message)
+                    : UNKNOWN_KEY;
+        } catch (ParseException | RuntimeException e) {
             // The library's messages quote the token.
-            return Failure.of(null, "the token is not a signed JWT");
+            return MALFORMED;
         }
     }
 
-    private boolean isSigned(SignedJWT token, JWKSet keys) throws JOSEException {
-        for (Key key : new JWSVerificationKeySelector<>(algorithms, new ImmutableJWKSet<>(keys))
-                .selectJWSKeys(token.getHeader(), null)) {
-            if (token.verify(new DefaultJWSVerifierFactory().createJWSVerifier(token.getHeader(), key))) {
-                return true;
-            }
-        }
-        return false;
+    /** The extension b64 (RFC 7797) changes nothing while it is true. */
+    private static boolean needsExtension(Map<String, Object> header) {
+        Object critical = header.get("crit");
+        return Boolean.FALSE.equals(header.get("b64"))
+                || (critical != null
+                        && !(critical instanceof List<?> names && names.stream().allMatch("b64"::equals)));
     }
 
     private SaslStep checkClaims(JWTClaimsSet claims, Bearer message) {

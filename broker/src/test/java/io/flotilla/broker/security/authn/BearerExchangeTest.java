@@ -99,6 +99,13 @@ final class BearerExchangeTest {
     }
 
     @Test
+    void anUnusableKeyOrACarelessFieldDoesNotDropTheSet() throws Exception {
+        String careless = key.toPublicJWK().toString().replace("}", ",\"alg\":\"EC\",\"x5c\":[\"?\"]}");
+        Files.writeString(jwks, "{\"keys\": [7, {\"kty\":\"EC\",\"crv\":\"BP-256\"}, " + careless + "]}");
+        assertThat(login(signed(key))).isInstanceOf(SaslStep.Success.class);
+    }
+
+    @Test
     void anOutageKeepsTheKeysAndARotationReplacesThem() throws Exception {
         ECKey next = newKey();
         login(signed(key));
