@@ -69,7 +69,8 @@ class ConsoleAddressTest extends CommandFixture {
             BrokerConfig config = BrokerConfig.of(properties);
             brokers.add(Broker.start(config));
             if (id == 1) {
-                console = Console.start(ConsoleSettings.of(config).orElseThrow(), brokers.get(0));
+                console = Console.start(
+                        ConsoleSettings.of(config).orElseThrow(), browser -> new BrowserRelay(brokers.get(0), browser));
             }
         }
         for (Broker broker : brokers) {

@@ -76,7 +76,8 @@ final class ConsoleFixture implements AutoCloseable {
     int startConsole(Map<String, String> more) throws IOException {
         Map<String, String> all = new HashMap<>(properties);
         all.putAll(more);
-        Console console = Console.start(ConsoleSettings.of(BrokerConfig.of(all)).orElseThrow(), broker);
+        Console console = Console.start(
+                ConsoleSettings.of(BrokerConfig.of(all)).orElseThrow(), browser -> new BrowserRelay(broker, browser));
         consoles.add(console);
         return console.port();
     }

@@ -1,6 +1,5 @@
 package io.flotilla.console;
 
-import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.ListenerConfig;
 import io.flotilla.broker.config.TlsProperties;
 import io.flotilla.broker.env.SystemClock;
@@ -8,6 +7,7 @@ import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.client.ClientProfile;
 import io.flotilla.client.ClientSecurity;
 import io.flotilla.client.KafkaClient;
+import io.flotilla.client.Relay;
 import io.flotilla.console.access.AclPages;
 import io.flotilla.console.access.QuotaPages;
 import io.flotilla.console.access.UserPages;
@@ -28,6 +28,7 @@ import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,16 +68,17 @@ public final class Console implements AutoCloseable {
     }
 
     /**
-     * Starts serving. The broker vouches for the browsers' addresses.
+     * Starts serving.
      *
+     * @param relays returns the relay for a browser's IP address; called on any thread
      * @throws IOException if the address cannot be bound or the certificate cannot be read
      */
-    public static Console start(ConsoleSettings settings, Broker broker) throws IOException {
+    public static Console start(ConsoleSettings settings, Function<String, Relay> relays) throws IOException {
         ListenerTls tls = settings.certificate() == null
                 ? null
                 : new ListenerTls(settings.certificate(), new JdkFileSystem(), new SystemClock(), true);
-        Clients clients = new Clients(
-                (login, browser) -> connect(settings.listener(), tls, login, new BrowserRelay(broker, browser)));
+        Clients clients =
+                new Clients((login, browser) -> connect(settings.listener(), tls, login, relays.apply(browser)));
         HostPort bind = settings.bind();
         InetSocketAddress address = bind.host().isEmpty()
                 ? new InetSocketAddress(bind.port())
@@ -91,10 +93,7 @@ public final class Console implements AutoCloseable {
     }
 
     private static KafkaClient connect(
-            ListenerConfig listener,
-            @Nullable ListenerTls tls,
-            ClientSecurity.@Nullable Login login,
-            BrowserRelay relay) {
+            ListenerConfig listener, @Nullable ListenerTls tls, ClientSecurity.@Nullable Login login, Relay relay) {
         ClientSecurity.Tls trust = tls == null || !listener.protocol().usesTls()
                 ? null
                 : new ClientSecurity.Tls(

@@ -1,6 +1,5 @@
 package io.flotilla.console.access;
 
-import io.flotilla.broker.security.acl.HostPattern;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.console.web.Links;
@@ -67,10 +66,6 @@ public record Acl(
             throw Refusal.badInput("An ACL needs a user, the name of a resource and at least one operation.");
         }
         String host = visit.text("host").strip();
-        String hostProblem = host.isEmpty() ? null : HostPattern.of(host).problem();
-        if (hostProblem != null) {
-            throw Refusal.badInput(hostProblem + ".");
-        }
         return visit.texts("operation").stream()
                 .map(operation -> new Acl(
                         user.startsWith("User:") ? user : "User:" + user,

@@ -1,11 +1,13 @@
-package io.flotilla.console;
+package io.flotilla.cli;
 
 import io.flotilla.broker.Broker;
 import io.flotilla.client.Relay;
 import io.flotilla.wire.message.AddressTicketResponse;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
 /** Has the console's broker vouch for the IP address of a browser. Thread-safe. */
+@NullMarked
 record BrowserRelay(Broker broker, String address) implements Relay {
     @Override
     public CompletableFuture<?> vouch(AddressTicketResponse ticket, int timeoutMs) {
