@@ -363,6 +363,11 @@ final class FaultDriver {
         startLater(broker);
     }
 
+    /** Whether healing would cut no repeated move short: a stale log shows only after the last step. */
+    boolean mayHeal() {
+        return !absences.isMoving();
+    }
+
     /** Ends all faults, at times with the loss of all power, and gets everything going again as an operator would. */
     void heal() {
         over = true;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class LongAbsences {
     private static final long MIN_ABSENCE_MS = 2_500;
-    private static final long MAX_ABSENCE_MS = 6_000;
+    private static final long MAX_ABSENCE_MS = 5_000;
     private static final long MAX_WAIT_MS = 2_000;
     private static final long MOVE_HEAD_START_MS = 300;
     private static final List<String> TOPICS = List.of(KeyedRecords.TOPIC, KeyedRecords.TRANSACTIONAL_TOPIC);
@@ -37,6 +37,7 @@ final class LongAbsences {
     /** Only one absence in a run has moves: a second would delete a stale log before the final check sees it. */
     private boolean hasMoved;
 
+    private boolean moving;
     private boolean over;
 
     LongAbsences(SimWorld world, SimNetwork network, SimCluster cluster, AdminWorkload admin, RandomGenerator random) {
@@ -55,7 +56,8 @@ final class LongAbsences {
         }
         underWay = true;
         List<Move> moves = keepsMarks && !hasMoved ? moves(broker, minReplicas) : List.of();
-        hasMoved |= !moves.isEmpty();
+        moving = !moves.isEmpty();
+        hasMoved |= moving;
         if (moves.isEmpty() || random.nextInt(4) == 0) {
             leave(broker, moves, false);
             return;
@@ -65,6 +67,11 @@ final class LongAbsences {
             addBack(broker, moves);
             await(() -> moves.stream().anyMatch(move -> hasCopied(broker, move)), () -> leave(broker, moves, true));
         });
+    }
+
+    /** Whether the absent broker is still to be added back. */
+    boolean isMoving() {
+        return moving;
     }
 
     /** Takes no further step; healing brings the broker back. */
@@ -131,6 +138,7 @@ final class LongAbsences {
     }
 
     private void comeBack(SimBroker broker, boolean wasCutOff) {
+        moving = false;
         after(MAX_WAIT_MS, () -> underWay = false);
         if (wasCutOff) {
             world.note("everybody can reach everybody");

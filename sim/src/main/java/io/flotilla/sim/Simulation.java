@@ -147,6 +147,7 @@ final class Simulation {
         balance.start();
         faults.start();
         runFor(options.seconds());
+        runUntil(faults::mayHeal, PATIENCE_SECONDS, () -> "an absence does not end");
         faults.heal();
         moves.conclude();
         balance.conclude();

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -33,9 +34,10 @@ class SeedsTest {
     @Test
     void seedsPass() {
         long start = System.nanoTime();
+        AtomicLong played = new AtomicLong();
         List<SimResult> results = LongStream.range(FIRST, FIRST + COUNT)
                 .parallel()
-                .mapToObj(seed -> Simulation.run(Seeds.options(seed)))
+                .mapToObj(seed -> play(seed, played))
                 .toList();
         double minutes = (System.nanoTime() - start) / 6e10;
         double hours = results.stream().mapToLong(SimResult::virtualNanos).sum() / 3.6e12;
@@ -44,6 +46,19 @@ class SeedsTest {
                 results.size(), hours, minutes * 60, hours / minutes);
         assertThat(results.stream().filter(result -> !result.passed()).map(Seeds::report))
                 .isEmpty();
+    }
+
+    /** A long run shows its progress, and each failure at once. */
+    private static SimResult play(long seed, AtomicLong played) {
+        SimResult result = Simulation.run(Seeds.options(seed));
+        if (!result.passed()) {
+            System.out.println(Seeds.report(result));
+        }
+        long count = played.incrementAndGet();
+        if (count % 100 == 0) {
+            System.out.printf("%d of %d seeds%n", count, COUNT);
+        }
+        return result;
     }
 
     @ParameterizedTest
