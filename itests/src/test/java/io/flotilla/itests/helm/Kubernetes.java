@@ -106,8 +106,13 @@ final class Kubernetes implements AutoCloseable {
         return kubectl(arguments, "").orFail().output();
     }
 
+    /** @throws IOException if there is no such object, which {@link Await} takes for "not yet" */
     JsonNode get(String arguments) throws IOException {
-        return new ObjectMapper().readTree(kubectl("get -o json " + arguments));
+        Command.Result result = kubectl("get -o json " + arguments, "");
+        if (result.exit() != 0) {
+            throw new IOException(result.errors());
+        }
+        return new ObjectMapper().readTree(result.output());
     }
 
     Command.Result helm(String arguments, String input) {
