@@ -196,6 +196,27 @@ class TieredLogTest {
     }
 
     @Test
+    void aLogThatAForcedRecoveryCutsHasTheManifestThatANewReplicaReplays() throws IOException {
+        appendUpload();
+        for (int i = 0; i < 20; i++) {
+            leader.log.append(Batches.records(Compression.NONE, 60, i), 3, 0);
+        }
+        commitAll(leader);
+        Manifest beforeTheCut = leader.log.manifest();
+        appendUpload();
+        commitAll(leader);
+        long lost = leader.log.state().active().baseOffset();
+        leader.close();
+        leader.disk.delete(SegmentFiles.log(leader.path(), lost));
+        leader.acceptsLosses = true;
+        leader.open();
+        leader.log.append(Batches.leaderChange(1, 1_003), 1_003, 0);
+        commitAll(leader);
+
+        assertThat(leader.log.manifest()).isEqualTo(beforeTheCut);
+    }
+
+    @Test
     void aSurvivorThatIsBehindItsManifestNeverServesOldObjectsForNewRecords() throws IOException {
         tier();
         LogFixture survivor = installedFollower();

@@ -39,6 +39,7 @@ final class MetadataOracle {
     private final List<SimBroker> brokers;
     private final Oracle oracle;
     private Map<Claim, Doubt> doubts = new HashMap<>();
+    private boolean stopped;
 
     MetadataOracle(SimWorld world, SimNetwork network, List<SimBroker> brokers, Oracle oracle) {
         this.world = world;
@@ -47,8 +48,15 @@ final class MetadataOracle {
         this.oracle = oracle;
     }
 
+    void stop() {
+        stopped = true;
+    }
+
     /** Checks now, and regularly from now on. */
     void check() {
+        if (stopped) {
+            return;
+        }
         world.after(INTERVAL, this::check);
         Map<Claim, Doubt> before = isCalm() ? doubts : Map.of();
         doubts = new HashMap<>();

@@ -39,6 +39,7 @@ final class SimCluster {
     private final TierOracle tiers;
     private final MetadataOracle metadata;
     private final Metrics metrics = new Metrics();
+    private boolean observed = true;
 
     SimCluster(
             int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant, boolean tiered) {
@@ -77,6 +78,9 @@ final class SimCluster {
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
             broker.setObjectStore(objectStore);
             broker.observe(() -> {
+                if (!observed) {
+                    return;
+                }
                 oracle.lookAfterEvent(broker);
                 if (tiered) {
                     tiers.look(broker);
@@ -156,6 +160,12 @@ final class SimCluster {
     }
 
     /** Null in a cluster without tiered storage. */
+    /** Switches off the oracles, for a scenario that gives up committed entries on purpose. */
+    void stopObserving() {
+        observed = false;
+        metadata.stop();
+    }
+
     SimObjectStore objectStore() {
         return objectStore;
     }

@@ -13,16 +13,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** A {@link TransactionCluster} with an object store, and one tiered partition on brokers 1 to 3. */
+/** A {@link TransactionCluster} with an object store, and one tiered partition, by default on brokers 1 to 3. */
 final class TierCluster {
     final TransactionCluster cluster;
     final SimObjectStore store;
     final Partition partition;
 
     TierCluster(int size, Variant variant) {
+        this(size, variant, List.of(1, 2, 3));
+    }
+
+    TierCluster(int size, Variant variant, List<Integer> replicas) {
         cluster = new TransactionCluster(size, variant, Protocol.V2, true);
         store = cluster.brokers.objectStore();
-        partition = cluster.create("tiered", List.of(1, 2, 3));
+        partition = cluster.create("tiered", replicas);
         assertThat(set(TierWorkload.TIERED)).isEqualTo(ErrorCode.NONE);
     }
 

@@ -36,11 +36,7 @@ class TieredStorageTest {
     void eachByteIsUploadedOnceAndANewReplicaCopiesOnlyTheLocalTail() {
         TierCluster tier = new TierCluster(4, Variant.RIGHT);
         tier.writeHistory();
-        AlterPartitionReassignmentsRequest move = AlterPartitionReassignmentsRequest.builder()
-                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
-                        "tiered", List.of(new AlterPartitionReassignmentsRequest.Partition(0, List.of(4))))))
-                .build();
-        tier.cluster.call(1, move, AlterPartitionReassignmentsResponse.class);
+        move(tier, List.of(4));
         tier.await(() -> tier.leader() == 4);
 
         assertThat(tier.log().logStartOffset()).isZero();
@@ -174,18 +170,68 @@ class TieredStorageTest {
         // The last upload of a leader that the survivor did not hear of.
         String lost = known.origin().prefix() + new ObjectName(1_000, 1_100, known.term(), 1);
         tier.store.objects().put(lost, new byte[1]);
-        Replica survivor = tier.replica(1);
+        recover(tier, 1);
+
+        assertThat(tier.replica(1).isLeading()).isTrue();
+        assertThat(tier.store.objects()).containsKey(lost);
+    }
+
+    @Test
+    void aSurvivorWithANewerManifestThanTheRecoveredLeaderTakesTheLeaders() {
+        TierCluster tier = new TierCluster(7, Variant.RIGHT, List.of(3, 4, 5, 6, 7));
+        tier.writeHistory();
+        tier.isolate(6);
+        tier.write(3);
+        tier.await(() -> tier.log().firstIndex() > tier.replica(6).log().lastIndex() + 1);
+        tier.set(Map.of("local.retention.bytes", "1000000"));
+        tier.cluster.run(1_000);
+        tier.store.fail(1);
+        tier.cluster.write(tier.partition);
+        tier.cluster.commit();
+        tier.cluster.run(500);
+        PartitionLog behind = tier.replica(5).log();
+        tier.isolate(5);
+        tier.store.heal();
+        tier.await(() -> tier.log().manifest().index() > behind.lastIndex());
+
+        // Broker 6 gets the newest manifest with a snapshot, but not the entries that led to it.
+        tier.cluster.network.unblockAll();
+        tier.isolate(5);
+        tier.await(() -> tier.replica(6).log().manifest().index() > behind.lastIndex());
+        tier.isolate(6);
+        List.of(3, 4, 7).forEach(id -> tier.cluster.brokers.broker(id).kill());
+        tier.cluster.run(3_000);
+        tier.cluster.network.unblockAll();
+        tier.cluster.run(1_000);
+        tier.cluster.brokers.stopObserving();
+        recover(tier, 5);
+        move(tier, List.of(5, 6));
+
+        tier.await(() -> tier.replica(6) != null && tier.replica(6).log().committedIndex() == behind.lastIndex());
+        assertThat(tier.replica(6).log().manifest()).isEqualTo(behind.manifest());
+        assertThat(behind.manifest().endOffset()).isEqualTo(behind.logEndOffset());
+    }
+
+    private static void move(TierCluster tier, List<Integer> replicas) {
+        AlterPartitionReassignmentsRequest move = AlterPartitionReassignmentsRequest.builder()
+                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
+                        "tiered", List.of(new AlterPartitionReassignmentsRequest.Partition(0, replicas)))))
+                .build();
+        tier.cluster.call(1, move, AlterPartitionReassignmentsResponse.class);
+    }
+
+    private static void recover(TierCluster tier, int broker) {
+        Replica survivor = tier.replica(broker);
         ForceReplicaRequest recovery = ForceReplicaRequest.builder()
                 .topicId(survivor.id().topicId())
                 .term(survivor.term())
                 .lastIndex(survivor.log().lastIndex())
                 .build();
-        assertThat(tier.cluster.call(1, recovery, ForceReplicaResponse.class).errorMessage())
+        assertThat(tier.cluster
+                        .call(broker, recovery, ForceReplicaResponse.class)
+                        .errorMessage())
                 .isNull();
         tier.cluster.run(3_000);
-
-        assertThat(survivor.isLeading()).isTrue();
-        assertThat(tier.store.objects()).containsKey(lost);
     }
 
     private static long counter(TierCluster tier, String name) {

@@ -10,7 +10,6 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectIndex;
 import io.flotilla.log.remote.format.ObjectReader;
@@ -80,17 +79,15 @@ public final class RemoteReads {
      */
     public ReadResult read(RemoteRange range, long limitOffset, int maxBytes, boolean atLeastOne) {
         RemoteSelection selection = new RemoteSelection(range.fromOffset(), limitOffset, maxBytes, atLeastOne);
-        Origin origin = range.manifest()
-                .find(range.fromOffset())
-                .map(RemoteObject::origin)
-                .orElse(null);
+        RemoteObject first = range.manifest().find(range.fromOffset()).orElse(null);
         while (!selection.isFull() && selection.nextOffset() < range.toOffset()) {
             RemoteObject object = range.manifest().find(selection.nextOffset()).orElse(null);
-            if (object == null) {
+            if (object == null || first == null) {
                 return new ReadResult.StoreUnavailable();
             }
-            if (!object.origin().equals(origin)) {
-                // A restored history can end within an aborted transaction, whose producer id this cluster reuses.
+            if (!object.origin().equals(first.origin()) || object.term() != first.term()) {
+                // A restore or an unsafe recovery can lose an abort marker, and the producer id then goes on
+                // committing.
                 break;
             }
             ObjectIndex index = indexes.getIfPresent(object);

@@ -26,6 +26,7 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.GroupListener;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.ReadIndexCallback;
+import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.TransactionMarker;
@@ -60,6 +61,7 @@ public final class Replica extends ReplicaView {
     private final MinInSync minInSync;
     private final InSyncReport inSyncReport;
     private final ForcedSyncs forcedSyncs;
+    private final RecoveryWatch recoveries = new RecoveryWatch();
 
     /** Those who wait for a record to read, by the high watermark that makes it readable. */
     private final Waiters reads = new Waiters();
@@ -449,6 +451,7 @@ public final class Replica extends ReplicaView {
 
     /** A snapshot has taken the log's place. */
     public void replaced() {
+        recoveries.began(group.core().term());
         publishPositions();
     }
 
@@ -597,6 +600,22 @@ public final class Replica extends ReplicaView {
             beginAnew("it predates this broker's removal from the partition and may hold deleted records,"
                     + " so it is re-replicated");
             return false;
+        }
+
+        /**
+         * A snapshot brings a manifest that is ahead of the log. So after an unsafe recovery the survivors of a tiered partition may know
+         * other objects than their leader, and no entry would reconcile them.
+         */
+        @Override
+        public boolean takesEntries(AppendRequest request) {
+            if (log.lastIndex() == 0) {
+                recoveries.began(request.term());
+            } else if ((log.manifest().isUsed() || config.tiering().uploads())
+                    && recoveries.isCrossedBy(log.lastTerm(), request.entries())) {
+                beginAnew("its manifest may differ from the leader's after an unsafe recovery, so it is re-replicated");
+                return false;
+            }
+            return true;
         }
 
         @Override

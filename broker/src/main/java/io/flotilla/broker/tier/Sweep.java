@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.replica.RecoveryWatch;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
@@ -14,9 +15,6 @@ import java.util.concurrent.CompletableFuture;
  * too, since no upload runs during a page. Objects of later terms belong to a successor.
  */
 final class Sweep implements Job {
-    /** An unsafe recovery continues in a term made of the time of day, which elections alone never reach. */
-    private static final int MIN_RECOVERED_TERM = 100_000_000;
-
     private final Leadership leader;
     private final TierServices services;
     private final String prefix;
@@ -45,7 +43,7 @@ final class Sweep implements Job {
     /** After an unsafe recovery, an object that the manifest does not name may be the only copy of lost records. */
     @Override
     public boolean isDue() {
-        return leader.term() < MIN_RECOVERED_TERM && services.elapsedMs() >= dueMs;
+        return leader.term() < RecoveryWatch.MIN_RECOVERED_TERM && services.elapsedMs() >= dueMs;
     }
 
     @Override

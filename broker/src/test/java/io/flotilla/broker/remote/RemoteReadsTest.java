@@ -26,6 +26,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Read-ahead, shared downloads and the limits on memory and connections. Each batch has one record and is a chunk of its own. */
 class RemoteReadsTest {
@@ -41,6 +43,7 @@ class RemoteReadsTest {
     private RemoteReads reads = store.reads(BUFFER_BYTES, metrics);
     private final List<RemoteObject> objects = new ArrayList<>();
     private Origin origin = new Origin("cluster", new UUID(1, 2), 0);
+    private int uploadTerm = TERM;
     private long endOffset;
 
     private void addObject(int batches, boolean empty) throws IOException {
@@ -67,7 +70,7 @@ class RemoteReadsTest {
         SmallFiles.write(disk, range.file(), segment.nioBuffer());
         ObjectWriter.Plan plan = new ObjectWriter.Plan(
                 origin,
-                TERM,
+                uploadTerm,
                 0,
                 0,
                 base,
@@ -273,11 +276,16 @@ class RemoteReadsTest {
         assertThat(offsets[1] - second).isBetween(25L, 55L);
     }
 
-    @Test
-    void aReadEndsWhereARestoredHistoryDoes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReadEndsWhereARestoredOrRecoveredHistoryDoes(boolean restored) throws IOException {
         addObject(1, false);
         addObject(1, false);
-        origin = new Origin("restored", new UUID(3, 4), 0);
+        if (restored) {
+            origin = new Origin("restored", new UUID(3, 4), 0);
+        } else {
+            uploadTerm += 1_000;
+        }
         addObject(1, false);
         for (int round = 0; round < 2; round++, loop.run()) {
             List.of(0, 1, 2).forEach(this::advance);

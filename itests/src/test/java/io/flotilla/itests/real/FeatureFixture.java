@@ -89,7 +89,9 @@ final class FeatureFixture {
                 "local.retention.bytes",
                 "1");
         try (Admin admin = clients.admin()) {
-            get(admin.createTopics(List.of(topic(LEDGER, kept), topic(QUEUE, kept), topic(TIERED, tiered)))
+            // Each batch closes a segment, so from format version 4 on the aborted transaction is in a file.
+            Map<String, String> rolled = Map.of("retention.ms", "-1", "segment.ms", "1");
+            get(admin.createTopics(List.of(topic(LEDGER, rolled), topic(QUEUE, kept), topic(TIERED, tiered)))
                     .all());
             ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
             get(admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion("alice", scram, "secret")))

@@ -8,6 +8,7 @@ import io.flotilla.log.index.AbortedRanges;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.CorruptAbortFileException;
 import io.flotilla.log.producer.Transactions;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.snapshot.Snapshot;
@@ -59,8 +60,9 @@ final class AbortRecovery {
      *
      * @throws io.flotilla.log.model.DamagedLogException if an earlier segment is corrupt too
      */
-    byte[] snapshotBefore(LogState state, int segment) throws IOException {
-        Snapshot before = Snapshot.decode(state.snapshotBefore(segment).encode());
+    byte[] snapshotBefore(LogState state, int segment, Manifest manifest) throws IOException {
+        Snapshot before =
+                Snapshot.decode(state.snapshotBefore(segment, manifest).encode());
         Transactions transactions = before.producers().transactions();
         long offset = before.endOffset();
         AbortedRanges spanning = state.transactions().aborted().overlapping(offset, offset);

@@ -274,7 +274,7 @@ public final class Recovery {
         if (losses == Losses.ACCEPTED) {
             notes.add(damage.toString());
             try {
-                earlier = aborts.snapshotBefore(state, number);
+                earlier = aborts.snapshotBefore(state, number, ManifestReplay.before(files, directory, state, number));
             } catch (DamagedLogException e) {
                 long base = SegmentFiles.number(e.damage().file().getFileName().toString(), SegmentFiles.LOG);
                 return damagedIn(state.segments().get(state.segments().startingAt(base)), e.damage());

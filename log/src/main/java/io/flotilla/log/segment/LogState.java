@@ -246,11 +246,11 @@ public final class LogState {
      * before it keep what was remembered of them; the others come with the entries.
      */
     public Snapshot baseSnapshot() {
-        return snapshotBefore(0);
+        return snapshotBefore(0, manifest.committed());
     }
 
     /** The state as of the last index before a segment. Batches of producers that came later are still in it: encode it to leave them out. */
-    public Snapshot snapshotBefore(int segment) {
+    public Snapshot snapshotBefore(int segment, Manifest itsManifest) {
         long index = segments.get(segment).baseIndex() - 1;
         long offset = segments.get(segment).baseOffset();
         ByteBuf copy = Unpooled.buffer();
@@ -275,7 +275,7 @@ public final class LogState {
                         .toList(),
                 producers,
                 CompactionMarks.NONE,
-                manifest.committed());
+                itsManifest);
     }
 
     /** Begins a new segment at the end of the log. */

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.Role;
+import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.quorum.NodeSet;
 
 /** Hears what becomes of one group, on its shard loop. May propose from within a call. */
@@ -34,6 +35,11 @@ public interface GroupListener {
      * @return false to drop those entries and replace the replica with an empty one; until then, each resend asks again
      */
     default boolean keepsLogWhenAddedBack() {
+        return true;
+    }
+
+    /** Whether the log may continue with a request that has new entries. If not, the listener must have the replica replaced. */
+    default boolean takesEntries(AppendRequest request) {
         return true;
     }
 

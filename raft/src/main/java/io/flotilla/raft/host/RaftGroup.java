@@ -325,7 +325,7 @@ public final class RaftGroup {
             listener.stale();
             return false;
         }
-        return !core.isAddedBackBy(request) || listener.keepsLogWhenAddedBack();
+        return listener.takesEntries(request) && (!core.isAddedBackBy(request) || listener.keepsLogWhenAddedBack());
     }
 
     /** Tells up-to-date followers how far entries are committed, where nothing else has told them. */
