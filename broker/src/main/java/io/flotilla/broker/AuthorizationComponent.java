@@ -1,6 +1,7 @@
 package io.flotilla.broker;
 
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.Environment;
@@ -36,7 +37,7 @@ final class AuthorizationComponent implements Component {
         this.config = config;
         this.metadata = metadata;
         this.incarnation = incarnation;
-        Path file = AuthorizerProperties.auditFile(config);
+        Path file = AuthorizerConfig.auditFile(config);
         Counter dropped = metrics.counter("flotilla_audit_events_dropped", "Events that the audit log did not record");
         this.auditFile = file == null
                 ? null
@@ -48,9 +49,9 @@ final class AuthorizationComponent implements Component {
                         environment.scheduler().blocking(),
                         environment.clock(),
                         dropped::increment);
-        Authorizer authorizer = AuthorizerProperties.isOn(config)
+        Authorizer authorizer = AuthorizerConfig.isOn(config)
                 ? new Authorizer(
-                        AuthorizerProperties.superUsers(config),
+                        AuthorizerConfig.superUsers(config),
                         config.get(AuthorizerProperties.ALLOW_UNPROTECTED),
                         this::acls)
                 : null;

@@ -24,7 +24,7 @@ import io.flotilla.broker.api.quota.AlterClientQuotasHandler;
 import io.flotilla.broker.api.security.CreateAclsHandler;
 import io.flotilla.broker.api.security.DeleteAclsHandler;
 import io.flotilla.broker.component.Component;
-import io.flotilla.broker.config.AuthorizerProperties;
+import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataSnapshotter;
 import io.flotilla.broker.coordinator.MachineHost;
@@ -123,8 +123,8 @@ final class ControllerComponent implements Component {
         VoterChanges voterChanges = new VoterChanges(parts::metadataReplica, clock);
         NewLeaders newLeaders = new NewLeaders(parts.view(), clock);
         return List.of(
-                new CreateAclsHandler(leader, parts.metadata(), AuthorizerProperties.isOn(parts.config())),
-                new DeleteAclsHandler(leader, AuthorizerProperties.isOn(parts.config())),
+                new CreateAclsHandler(leader, parts.metadata(), AuthorizerConfig.isOn(parts.config())),
+                new DeleteAclsHandler(leader, AuthorizerConfig.isOn(parts.config())),
                 new CreateTopicsHandler(leader, newLeaders, parts.quotas()),
                 new CreatePartitionsHandler(leader, newLeaders, parts.quotas()),
                 new DeleteTopicsHandler(leader, parts.quotas()),

@@ -8,7 +8,7 @@ import io.flotilla.broker.api.admin.ListConfigResourcesHandler;
 import io.flotilla.broker.api.admin.MetadataHandler;
 import io.flotilla.broker.api.security.DescribeAclsHandler;
 import io.flotilla.broker.component.Component;
-import io.flotilla.broker.config.AuthorizerProperties;
+import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.env.LogLevels;
@@ -34,7 +34,7 @@ final class DescribeComponent implements Component {
         MetadataHandler metadataHandler = new MetadataHandler(
                 view, parts.topicCreator(), config.get(BrokerProperties.AUTO_CREATE_TOPICS), parts.audit());
         return List.of(
-                parts.upToDate(new DescribeAclsHandler(parts.metadata(), AuthorizerProperties.isOn(config))),
+                parts.upToDate(new DescribeAclsHandler(parts.metadata(), AuthorizerConfig.isOn(config))),
                 new UpToDateHandler<>(metadataHandler, parts.assignments()::refreshed, metadataHandler::asksForMore),
                 parts.upToDate(new DescribeClusterHandler(view)),
                 parts.upToDate(new DescribeTopicPartitionsHandler(

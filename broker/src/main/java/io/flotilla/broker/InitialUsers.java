@@ -1,7 +1,6 @@
 package io.flotilla.broker;
 
 import io.flotilla.broker.api.admin.MetadataLeader;
-import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.config.SaslProperties;
 import io.flotilla.broker.config.Secret;
 import io.flotilla.broker.config.UserPasswords;
@@ -73,7 +72,7 @@ final class InitialUsers {
             return UserPasswords.ofFile(SmallFiles.read(parts.environment().files(), Path.of(file)), file);
         } catch (IOException e) {
             throw new IOException(where + " cannot be read (" + e + "); once the users exist, remove the property", e);
-        } catch (IllegalArgumentException | ConfigException e) {
+        } catch (IllegalArgumentException e) {
             throw new IOException(where + ": " + e.getMessage(), e);
         }
     }

@@ -1,13 +1,11 @@
 package io.flotilla.broker.config;
 
 import io.flotilla.broker.security.Principal;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** The properties of ACLs and of the audit log. */
 @NullMarked
@@ -39,32 +37,12 @@ public final class AuthorizerProperties {
 
     private AuthorizerProperties() {}
 
-    /** Whether the broker enforces ACLs. */
-    public static boolean isOn(BrokerConfig config) {
-        return config.get(AUTHORIZER) != null;
-    }
-
-    /** Returns the configured super users. */
-    public static Set<Principal> superUsers(BrokerConfig config) {
-        String text = config.get(SUPER_USERS);
-        return text == null ? Set.of() : principals(text);
-    }
-
-    /** Returns the file of the audit log, or null if the broker keeps none. */
-    public static @Nullable Path auditFile(BrokerConfig config) {
-        String file = config.get(AUDIT_FILE);
-        if (file != null) {
-            return Path.of(file);
-        }
-        return isOn(config) ? config.logDirs().get(0).resolve("audit.jsonl") : null;
-    }
-
     private static String checkPrincipals(String text) {
         principals(text);
         return text;
     }
 
-    private static Set<Principal> principals(String text) {
+    static Set<Principal> principals(String text) {
         return Arrays.stream(text.split(";", -1))
                 .map(String::trim)
                 .filter(item -> !item.isEmpty())

@@ -51,7 +51,7 @@ public final class BrokerConfig {
      */
     public static BrokerConfig load(Path file, Map<String, String> overrides) throws IOException {
         return new ConfigReader(file.toString())
-                .file(PropertyFile.read(file))
+                .file(entries(file))
                 .overrides(overrides)
                 .finish();
     }
@@ -66,11 +66,19 @@ public final class BrokerConfig {
             Path file, Map<String, String> environment, Map<String, String> overrides, String dataDirectory)
             throws IOException {
         return new ConfigReader(file.toString())
-                .file(PropertyFile.read(file))
+                .file(entries(file))
                 .environment(environment)
                 .overrides(overrides)
                 .containerDefaults(dataDirectory)
                 .finish();
+    }
+
+    private static List<PropertyFile.Entry> entries(Path file) throws IOException {
+        try {
+            return PropertyFile.read(file);
+        } catch (UnreadableFileException e) {
+            throw new ConfigException(List.of(e.getMessage()));
+        }
     }
 
     /**

@@ -32,7 +32,7 @@ final class KafkaVariables {
         List<Entry> lines;
         try {
             lines = PropertyFile.parse((name + "=" + text).lines().toList(), variable);
-        } catch (ConfigException malformedEscape) {
+        } catch (UnreadableFileException malformedEscape) {
             warn(PLAIN, variable);
             return plain;
         }

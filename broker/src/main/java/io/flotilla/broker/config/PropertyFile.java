@@ -61,7 +61,7 @@ final class PropertyFile {
         try {
             properties.load(new StringReader(logicalLine));
         } catch (IOException | IllegalArgumentException e) {
-            throw new ConfigException(List.of(origin + ": " + e.getMessage()));
+            throw new UnreadableFileException(origin + ": " + e.getMessage());
         }
         return properties;
     }

@@ -20,7 +20,7 @@ final class TextLines {
      * Returns the lines, which end in LF, CR or CRLF.
      *
      * @param file names the file in messages
-     * @throws ConfigException if the bytes are not text in one of these encodings
+     * @throws UnreadableFileException if the bytes are not text in one of these encodings
      */
     static List<String> decode(byte[] bytes, String file) {
         // Latin-1 maps each byte to one character, so this splits the lines without decoding them.
@@ -31,10 +31,9 @@ final class TextLines {
                 : raw.lines().map(TextLines::utf8OrLatin1).toList();
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).indexOf('\0') >= 0) {
-                throw new ConfigException(
-                        List.of(
-                                file + ":" + (i + 1)
-                                        + ": the line contains zero bytes, as UTF-16, UTF-32 and binary files do; save the file as UTF-8"));
+                throw new UnreadableFileException(
+                        file + ":" + (i + 1)
+                                + ": the line contains zero bytes, as UTF-16, UTF-32 and binary files do; save the file as UTF-8");
             }
         }
         return lines.stream()

@@ -73,6 +73,9 @@ class PropertyNoiseTest {
         } catch (ConfigException e) {
             assertThat(e.problems()).as(text).isNotEmpty();
             return false;
+        } catch (UnreadableFileException e) {
+            assertThat(e).as(text).hasMessageContaining(FILE);
+            return false;
         } catch (RuntimeException e) {
             throw new AssertionError("Reading this file threw:\n" + text, e);
         }
