@@ -177,7 +177,7 @@ public final class Broker {
                             } else if (!stopping) {
                                 Throwable cause = failure.getCause();
                                 giveUp(
-                                        cause instanceof StartException
+                                        cause instanceof BootstrapException
                                                 ? cause.getMessage()
                                                 : "The log of the cluster metadata cannot be opened: "
                                                         + cause.getMessage());

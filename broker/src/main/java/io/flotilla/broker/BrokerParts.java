@@ -5,6 +5,7 @@ import io.flotilla.broker.config.BalanceProperties;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.QuotaProperties;
 import io.flotilla.broker.config.StorageProperties;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.TopicConfigs;
@@ -31,6 +32,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.PeerIdentity;
 import io.flotilla.broker.peer.PeerLinks;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.replica.PeerCopies;
@@ -110,6 +112,14 @@ final class BrokerParts {
         }
     }
 
+    private static QuotaWindows quotaWindows(BrokerConfig config) {
+        return new QuotaWindows(
+                1000L * config.get(QuotaProperties.WINDOW_SECONDS),
+                1000L
+                        * config.get(QuotaProperties.CONTROLLER_WINDOW_SECONDS)
+                        * config.get(QuotaProperties.CONTROLLER_WINDOWS));
+    }
+
     /** By default half of the descriptors stay free for connections and readers. */
     private static int maxOpenSegments(BrokerConfig config, LogDirectory directory) {
         Integer configured = config.get(StorageProperties.MAX_OPEN_SEGMENTS);
@@ -126,7 +136,7 @@ final class BrokerParts {
         this.environment = environment;
         this.metrics = metrics;
         this.rules = rules;
-        this.quotas = new Quotas(QuotaComponent.windows(config), environment.clock(), metrics);
+        this.quotas = new Quotas(quotaWindows(config), environment.clock(), metrics);
         this.directories = directories;
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();

@@ -88,7 +88,7 @@ final class MetadataBirth {
     }
 
     /**
-     * Completes with the first members of the group, none if they are to be learnt. Fails with {@link StartException} when there
+     * Completes with the first members of the group, none if they are to be learnt. Fails with {@link BootstrapException} when there
      * is a cluster, but none of the voters has its metadata. To be called once.
      */
     CompletableFuture<Collection<Integer>> members() {
@@ -154,12 +154,10 @@ final class MetadataBirth {
         if (known == null && majority && (!patient || all && voters.size() > 1)) {
             found.complete(voters);
         } else if (known != null && all && !patient) {
-            found.completeExceptionally(new StartException(
-                    "There is a cluster " + known
-                            + ", but no voter in controller.quorum.voters has its metadata. Put back the"
-                            + " log directory that has it; or, if the cluster has other voters now, name them there. Then start"
-                            + " this broker again",
-                    null));
+            found.completeExceptionally(new BootstrapException("There is a cluster " + known
+                    + ", but no voter in controller.quorum.voters has its metadata. Put back the"
+                    + " log directory that has it; or, if the cluster has other voters now, name them there. Then start"
+                    + " this broker again"));
         }
     }
 }

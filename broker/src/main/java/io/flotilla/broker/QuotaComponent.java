@@ -2,10 +2,8 @@ package io.flotilla.broker;
 
 import io.flotilla.broker.api.quota.DescribeClientQuotasHandler;
 import io.flotilla.broker.component.Component;
-import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.QuotaProperties;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Handler;
 import java.util.List;
@@ -19,14 +17,6 @@ final class QuotaComponent implements Component {
     QuotaComponent(BrokerParts parts) {
         this.parts = parts;
         parts.quotas().setMaxConnectionRate(parts.config().get(QuotaProperties.MAX_CONNECTION_RATE));
-    }
-
-    static QuotaWindows windows(BrokerConfig config) {
-        return new QuotaWindows(
-                1000L * config.get(QuotaProperties.WINDOW_SECONDS),
-                1000L
-                        * config.get(QuotaProperties.CONTROLLER_WINDOW_SECONDS)
-                        * config.get(QuotaProperties.CONTROLLER_WINDOWS));
     }
 
     @Override

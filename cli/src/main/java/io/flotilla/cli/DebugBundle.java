@@ -144,15 +144,7 @@ final class DebugBundle implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (zip) {
-            addJson(
-                    "about.json",
-                    Json.object(
-                            "time",
-                            Instant.now(),
-                            "writtenBy",
-                            new Flotilla.Version().getVersion()[0],
-                            "leftOut",
-                            leftOut));
+            addJson("about.json", Json.object("time", Instant.now(), "writtenBy", Version.line(), "leftOut", leftOut));
         }
     }
 }

@@ -19,7 +19,6 @@ import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IFactory;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Help for one: flotilla help COMMAND"},
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:failed; the message says why", "2:wrong usage or configuration"},
-        versionProvider = Flotilla.Version.class,
+        versionProvider = Version.class,
         subcommands = {
             StartCommand.class,
             ClusterCommand.class,
@@ -213,15 +212,5 @@ public final class Flotilla implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Name a command.");
-    }
-
-    /** The version that the build wrote into the jar, and that of the Java below. */
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            String version = Flotilla.class.getPackage().getImplementationVersion();
-            String java = System.getProperty("java.version");
-            return new String[] {"Flotilla " + (version == null ? "(development build)" : version) + ", Java " + java};
-        }
     }
 }

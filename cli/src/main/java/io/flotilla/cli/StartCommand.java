@@ -101,7 +101,7 @@ final class StartCommand implements Callable<Integer> {
         Runtime runtime = Runtime.getRuntime();
         log.info(
                 "Starting {} on {} {}, with {} processors and {} MiB of heap, as process {}",
-                new Flotilla.Version().getVersion()[0],
+                Version.line(),
                 System.getProperty("os.name"),
                 System.getProperty("os.arch"),
                 runtime.availableProcessors(),

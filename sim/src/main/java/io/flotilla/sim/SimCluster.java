@@ -41,11 +41,6 @@ final class SimCluster {
     private final Metrics metrics = new Metrics();
     private boolean observed = true;
 
-    SimCluster(
-            int size, int loops, SimWorld world, SimNetwork network, Oracle oracle, Variant variant, boolean tiered) {
-        this(size, loops, world, network, oracle, variant, tiered, Map.of());
-    }
-
     /** Gives all brokers the properties in {@code overrides}. */
     SimCluster(
             int size,
@@ -123,7 +118,6 @@ final class SimCluster {
         properties.put("transaction.state.log.num.partitions", "1");
         properties.put("transaction.state.log.segment.bytes", "16384");
         properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "300");
-        properties.putAll(ShareWorkload.properties());
         properties.put("group.min.session.timeout.ms", "1000");
         properties.put("group.initial.rebalance.delay.ms", "100");
         properties.put("group.consumer.min.session.timeout.ms", "1000");
@@ -139,9 +133,6 @@ final class SimCluster {
             properties.put("authorizer.class.name", AuthorizerProperties.STANDARD);
             properties.put("super.users", "User:ANONYMOUS");
             properties.put("inter.broker.secret", "known-to-the-brokers-only");
-        }
-        if (objectStore != null) {
-            properties.putAll(TierWorkload.PROPERTIES);
         }
         if (prompt) {
             properties.put("raft.election.timeout.ms", "400");

@@ -256,7 +256,9 @@ final class Simulation {
             List<String> tiered = ALL_TOPICS.stream()
                     .filter(topic -> !KeyedRecords.isKeyed(topic))
                     .toList();
-            workloads.add(new TierWorkload(newClient("tiers"), history, cluster.objectStore(), options, tiered));
+            var run = new TierWorkload.Run(
+                    options.brokers(), options.seconds(), !options.faults().isEmpty());
+            workloads.add(new TierWorkload(newClient("tiers"), history, cluster.objectStore(), run, tiered));
         }
         if (mix.share()) {
             ShareWorkload group = new ShareWorkload(this::newClient, options.brokers(), TOPICS.get(0), oracle);

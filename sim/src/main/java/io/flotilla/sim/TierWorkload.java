@@ -38,23 +38,28 @@ final class TierWorkload implements Workload {
     private static final int RETRY_MS = 200;
     private static final int MAX_PARTITIONS = 4;
 
+    /** The size of the cluster, the length of the fault phase, and whether the store may fail in it. */
+    record Run(int brokers, int seconds, boolean hasFaults) {}
+
     private final SimClient client;
     private final History history;
     private final SimObjectStore store;
-    private final SimOptions options;
+    private final long runMs;
+    private final boolean disturbs;
     private final List<String> topics;
     private final Directory directory;
     private final RandomGenerator random;
     private int changing;
     private boolean healed;
 
-    TierWorkload(SimClient client, History history, SimObjectStore store, SimOptions options, List<String> topics) {
+    TierWorkload(SimClient client, History history, SimObjectStore store, Run run, List<String> topics) {
         this.client = client;
         this.history = history;
         this.store = store;
-        this.options = options;
+        this.runMs = run.seconds() * 1_000L;
+        this.disturbs = run.hasFaults();
         this.topics = topics;
-        this.directory = new Directory(client, options.brokers());
+        this.directory = new Directory(client, run.brokers());
         this.random = client.process().newGenerator();
     }
 
@@ -65,12 +70,11 @@ final class TierWorkload implements Workload {
 
     @Override
     public void start() {
-        long runMs = options.seconds() * 1_000L;
         for (String topic : topics) {
             Runnable then = random.nextInt(8) == 0 ? () -> switchOffAndOn(topic, runMs / 3) : () -> {};
             set(topic, TIERED, random.nextLong(runMs / 4 + 1), then);
         }
-        if (!options.faults().isEmpty()) {
+        if (disturbs) {
             client.after(0, this::disturb);
         }
     }

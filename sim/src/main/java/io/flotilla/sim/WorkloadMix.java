@@ -30,6 +30,10 @@ record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean s
     /** Returns the broker properties that these workloads need. */
     Map<String, String> properties() {
         Map<String, String> properties = new TreeMap<>(StreamsWorkload.PROPERTIES);
+        properties.putAll(ShareWorkload.properties());
+        if (tiered) {
+            properties.putAll(TierWorkload.PROPERTIES);
+        }
         if (flood) {
             properties.putAll(FloodWorkload.PROPERTIES);
         }

@@ -19,6 +19,7 @@ import io.flotilla.wire.message.CreateTopicsResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -45,7 +46,8 @@ final class TransactionCluster {
 
     /** The same, with an object store if {@code tiered}. */
     TransactionCluster(int size, Variant variant, Protocol protocol, boolean tiered) {
-        brokers = new SimCluster(size, 1, world, network, oracle, variant, tiered);
+        brokers = new SimCluster(
+                size, 1, world, network, oracle, variant, tiered, tiered ? TierWorkload.PROPERTIES : Map.of());
         brokers.all().forEach(SimBroker::start);
         FeatureWorkload features = new FeatureWorkload(other, brokers, 0);
         features.start();

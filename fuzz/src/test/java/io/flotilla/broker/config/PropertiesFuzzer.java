@@ -45,8 +45,8 @@ public final class PropertiesFuzzer {
             List<PropertyFile.Entry> entries = PropertyFile.parse(TextLines.decode(input, FILE), FILE);
             entries.forEach(PropertiesFuzzer::parseAsTopicSetting);
             new ConfigReader(FILE).file(entries).finish();
-        } catch (ConfigException expected) {
-            // The one way to refuse a file.
+        } catch (ConfigException | UnreadableFileException expected) {
+            // The two ways to refuse a file.
         }
     }
 
