@@ -2,7 +2,7 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
-      <layout class="io.flotilla.cli.TextLayout"/>
+      <layout class="io.flotilla.cli.server.TextLayout"/>
     </encoder>
   </appender>
   <logger name="io.netty" level="WARN"/>

@@ -1,4 +1,4 @@
-@import io.flotilla.client.Group
+@import io.flotilla.client.groups.Group
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Group model

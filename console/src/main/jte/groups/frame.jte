@@ -1,6 +1,6 @@
 <%-- The heading and tabs of every page about one group. --%>
 @import gg.jte.Content
-@import io.flotilla.client.Group
+@import io.flotilla.client.groups.Group
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Group group

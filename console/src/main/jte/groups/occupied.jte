@@ -1,5 +1,5 @@
 <%-- Says why a group cannot be changed now. --%>
-@import io.flotilla.client.Group
+@import io.flotilla.client.groups.Group
 @import io.flotilla.console.web.*
 @param Group group
 <p class="notice warn"><strong>The group has ${Formats.count(group.members().size(), "member")}.</strong>

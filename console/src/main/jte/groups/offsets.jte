@@ -1,4 +1,7 @@
-@import io.flotilla.client.*
+@import io.flotilla.client.Amounts
+@import io.flotilla.client.TopicPartition
+@import io.flotilla.client.groups.Group
+@import io.flotilla.client.groups.GroupType
 @import io.flotilla.console.groups.*
 @import io.flotilla.console.web.*
 @import java.time.Duration

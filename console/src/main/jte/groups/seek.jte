@@ -1,4 +1,6 @@
-@import io.flotilla.client.*
+@import io.flotilla.client.groups.Group
+@import io.flotilla.client.groups.GroupType
+@import io.flotilla.client.groups.Seek
 @import io.flotilla.console.groups.SeekForm
 @import io.flotilla.console.web.*
 @import java.util.List

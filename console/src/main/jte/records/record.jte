@@ -1,4 +1,6 @@
-@import io.flotilla.client.*
+@import io.flotilla.client.Amounts
+@import io.flotilla.client.records.Found
+@import io.flotilla.client.records.RecordBrowser
 @import io.flotilla.console.records.Rendering
 @import io.flotilla.console.web.*
 @param Visit visit

@@ -1,4 +1,4 @@
-@import io.flotilla.client.Found
+@import io.flotilla.client.records.Found
 @import io.flotilla.console.records.Listing
 @import io.flotilla.console.web.*
 @param Visit visit

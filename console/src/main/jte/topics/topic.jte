@@ -1,4 +1,4 @@
-@import io.flotilla.client.*
+@import io.flotilla.client.topics.TopicDetails
 @import io.flotilla.console.topics.*
 @import io.flotilla.console.web.*
 @param Visit visit

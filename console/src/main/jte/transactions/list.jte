@@ -1,5 +1,6 @@
-@import io.flotilla.client.*
-@import io.flotilla.client.Transactions.Transaction
+@import io.flotilla.client.Amounts
+@import io.flotilla.client.topics.Partial
+@import io.flotilla.client.admin.Transactions.Transaction
 @import io.flotilla.console.web.*
 @import java.time.Duration
 @param Visit visit

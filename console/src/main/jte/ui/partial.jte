@@ -1,5 +1,5 @@
 <%-- Says which coordinators a list lacks. --%>
-@import io.flotilla.client.Partial
+@import io.flotilla.client.topics.Partial
 @import io.flotilla.console.web.*
 @param String what
 @param Partial<?> partial

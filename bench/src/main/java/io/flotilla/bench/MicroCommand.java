@@ -4,7 +4,7 @@ import io.flotilla.bench.cluster.Installation;
 import io.flotilla.bench.report.DocPage;
 import io.flotilla.bench.report.Machine;
 import io.flotilla.bench.report.Rows;
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.flotilla.bench;
 
 import io.flotilla.bench.PairRun.Load;
 import io.flotilla.bench.cluster.SystemUnderTest;
-import io.flotilla.bench.load.PairedLoad;
+import io.flotilla.bench.load.clients.PairedLoad;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -8,7 +8,7 @@ import io.flotilla.bench.report.DocPage;
 import io.flotilla.bench.report.LineCharts;
 import io.flotilla.bench.report.Machine;
 import io.flotilla.bench.report.Rows;
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

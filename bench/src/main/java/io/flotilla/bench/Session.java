@@ -11,7 +11,7 @@ import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.report.Machine;
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.flotilla.cli;
 
+import io.flotilla.cli.options.CommandException;
 import java.util.concurrent.Callable;
 
 /**

@@ -1,7 +1,28 @@
 package io.flotilla.cli;
 
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.cli.access.AclCommand;
+import io.flotilla.cli.access.QuotaCommand;
+import io.flotilla.cli.access.UserCommand;
+import io.flotilla.cli.cluster.BrokerCommand;
+import io.flotilla.cli.cluster.ClusterCommand;
+import io.flotilla.cli.cluster.DebugCommand;
+import io.flotilla.cli.group.GroupCommand;
 import io.flotilla.cli.local.LocalClusterException;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.PartitionName;
+import io.flotilla.cli.options.TimeArgument;
+import io.flotilla.cli.output.Output;
+import io.flotilla.cli.output.Terminal;
+import io.flotilla.cli.output.TerminalWriter;
+import io.flotilla.cli.output.Version;
+import io.flotilla.cli.partition.LogCommand;
+import io.flotilla.cli.partition.PartitionCommand;
+import io.flotilla.cli.records.ConsumeCommand;
+import io.flotilla.cli.records.ProduceCommand;
+import io.flotilla.cli.server.StartCommand;
+import io.flotilla.cli.topic.TopicCommand;
+import io.flotilla.cli.transaction.TransactionCommand;
 import io.flotilla.client.ClientException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -70,7 +91,7 @@ public final class Flotilla implements Runnable {
     }
 
     /** Like the shorter form, and escapes control characters on the streams that a terminal shows. */
-    static int run(
+    public static int run(
             InputStream in,
             OutputStream out,
             OutputStream err,

@@ -3,6 +3,7 @@ package io.flotilla.cli;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.cli.options.CommandException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

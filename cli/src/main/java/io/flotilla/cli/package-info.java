@@ -1,5 +1,5 @@
 /**
- * The {@code flotilla} command. One class per command: it reads arguments, calls what does the work, prints. The Kafka client
- * under it is in {@code client}, the cluster of processes on one machine in {@code local}.
+ * The {@code flotilla} command. Each noun of the command line has a subpackage, with one class per command that reads
+ * arguments, calls the {@code client} module and prints.
  */
 package io.flotilla.cli;

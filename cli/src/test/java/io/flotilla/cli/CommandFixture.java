@@ -8,20 +8,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The command as a user meets it: arguments in; exit code, output and messages out. */
 @ExtendWith(NoLeaks.class)
-abstract class CommandFixture {
-    final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    final ByteArrayOutputStream err = new ByteArrayOutputStream();
+public abstract class CommandFixture {
+    public final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    public final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     /** Runs a command; returns its exit code. */
-    final int flotilla(String... arguments) {
+    public final int flotilla(String... arguments) {
         return Flotilla.run(InputStream.nullInputStream(), out, err, arguments);
     }
 
-    final String out() {
+    public final String out() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    final String err() {
+    public final String err() {
         return err.toString(StandardCharsets.UTF_8);
     }
 }

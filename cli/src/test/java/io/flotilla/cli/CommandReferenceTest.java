@@ -2,6 +2,7 @@ package io.flotilla.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.cli.output.Output;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,6 +2,7 @@ package io.flotilla.cli;
 
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.cli.server.BrowserRelay;
 import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.console.Console;

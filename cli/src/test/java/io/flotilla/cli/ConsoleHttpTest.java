@@ -3,8 +3,8 @@ package io.flotilla.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.ConsoleFixture.Visitor;
-import io.flotilla.client.KafkaClient;
-import io.flotilla.client.Traffic;
+import io.flotilla.client.admin.Traffic;
+import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.console.http.HttpServer;
 import io.flotilla.console.web.Links;
 import io.flotilla.testing.Await;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.ConsoleFixture.Visitor;
-import io.flotilla.client.KafkaClient;
-import io.flotilla.client.Producer;
-import io.flotilla.client.Topics;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.records.Producer;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.record.Compression;
 import java.nio.file.Path;
 import java.time.Duration;

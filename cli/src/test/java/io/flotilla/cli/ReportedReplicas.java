@@ -1,6 +1,6 @@
 package io.flotilla.cli;
 
-import io.flotilla.client.ReplicaReports.Report;
+import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.raft.core.ReplicationState;
 import io.flotilla.raft.core.Role;
 import io.flotilla.wire.message.DescribeReplicasResponse;
@@ -14,15 +14,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What the brokers of a cluster report of partition {@code orders-0}, as a test wants it. */
-final class ReportedReplicas {
-    static final String TOPIC = "orders";
+public final class ReportedReplicas {
+    public static final String TOPIC = "orders";
 
     private final SortedMap<Integer, Replica> replicas = new TreeMap<>();
     private final SortedMap<Integer, String> unreachable = new TreeMap<>();
     private final List<List<Integer>> deaf = new ArrayList<>();
 
     /** A replica on brokers 1, 2 and 3 that has everything up to an index. */
-    static Replica.Builder open(int term, int leader, long index) {
+    public static Replica.Builder open(int term, int leader, long index) {
         return unopened(ReplicaCodes.OPEN)
                 .role((byte) Role.FOLLOWER.ordinal())
                 .term(term)
@@ -40,51 +40,51 @@ final class ReportedReplicas {
     }
 
     /** A replica that does not take part. */
-    static Replica.Builder unopened(byte state) {
+    public static Replica.Builder unopened(byte state) {
         return Replica.builder().topic(TOPIC).partition(0).state(state).assigned(List.of(1, 2, 3));
     }
 
-    static Replica.Builder leading(int id, int term, long index, Follower... followers) {
+    public static Replica.Builder leading(int id, int term, long index, Follower... followers) {
         return open(term, id, index)
                 .role((byte) Role.LEADER.ordinal())
                 .leading(true)
                 .followers(List.of(followers));
     }
 
-    static Follower follower(int id, ReplicationState state, long match) {
+    public static Follower follower(int id, ReplicationState state, long match) {
         return new Follower(id, true, (byte) state.ordinal(), match, match + 1, 0);
     }
 
-    static Follower unreachableFollower(int id, long match) {
+    public static Follower unreachableFollower(int id, long match) {
         return new Follower(id, false, (byte) ReplicationState.PROBE.ordinal(), match, match + 1, 0);
     }
 
     /** What a broker answers that knows of nobody else. */
-    static DescribeReplicasResponse answer(int broker, Replica.Builder replica) {
+    public static DescribeReplicasResponse answer(int broker, Replica.Builder replica) {
         return DescribeReplicasResponse.builder()
                 .brokerId(broker)
                 .replicas(List.of(replica.build()))
                 .build();
     }
 
-    ReportedReplicas with(int broker, Replica.Builder replica) {
+    public ReportedReplicas with(int broker, Replica.Builder replica) {
         replicas.put(broker, replica.build());
         return this;
     }
 
-    ReportedReplicas unreachable(int broker) {
+    public ReportedReplicas unreachable(int broker) {
         unreachable.put(broker, "cannot connect to 127.0.0.1:909%d: Connection refused".formatted(broker));
         return this;
     }
 
     /** Two brokers that do not hear each other. */
-    ReportedReplicas cut(int one, int other) {
+    public ReportedReplicas cut(int one, int other) {
         deaf.add(List.of(one, other));
         deaf.add(List.of(other, one));
         return this;
     }
 
-    SortedMap<Integer, Report> reports() {
+    public SortedMap<Integer, Report> reports() {
         SortedMap<Integer, Report> reports = new TreeMap<>();
         unreachable.forEach((id, why) -> reports.put(id, new Report.Unreachable(why)));
         replicas.forEach((id, replica) -> reports.put(

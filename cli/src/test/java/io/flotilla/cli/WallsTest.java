@@ -89,7 +89,7 @@ class WallsTest {
     @ArchTest
     static final ArchRule filesAreForTheFileSystemAlone = noClasses()
             .that(not(resideInAnyPackage("io.flotilla.log.fs..", "io.flotilla.cli..", "io.flotilla.wire.schema.."))
-                    .and(not(named("io.flotilla.broker.config.PropertyFile")))
+                    .and(not(named("io.flotilla.broker.config.read.PropertyFile")))
                     .and(not(resideInAPackage("io.flotilla.client.tls")))
                     .and(not(named("io.flotilla.broker.net.FileParts"))))
             .should()

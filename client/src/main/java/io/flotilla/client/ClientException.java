@@ -20,7 +20,7 @@ public final class ClientException extends RuntimeException {
     }
 
     /** The broker answered with an error. */
-    static ClientException of(ErrorCode error, String doing, String detail) {
+    public static ClientException of(ErrorCode error, String doing, String detail) {
         String why = detail == null || detail.isBlank() ? error.message() : detail;
         if (error == ErrorCode.NOT_CONTROLLER) {
             why += "; `flotilla partition explain __cluster_metadata-0` says more";
@@ -32,17 +32,17 @@ public final class ClientException extends RuntimeException {
     }
 
     /** The broker could not be talked to. */
-    static ClientException network(String message) {
+    public static ClientException network(String message) {
         return new ClientException(ErrorCode.NETWORK_EXCEPTION, message);
     }
 
     /** The broker refused the client's identity, or the client the broker's. Never retried. */
-    static ClientException authentication(String message) {
+    public static ClientException authentication(String message) {
         return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message);
     }
 
     /** An {@link #authentication} failure that a certificate caused, not a password. */
-    static ClientException tls(String message) {
+    public static ClientException tls(String message) {
         return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message, true);
     }
 
@@ -66,11 +66,11 @@ public final class ClientException extends RuntimeException {
     }
 
     /** Trying again will not help. */
-    static ClientException fatal(String message) {
+    public static ClientException fatal(String message) {
         return new ClientException(ErrorCode.UNKNOWN_SERVER_ERROR, message);
     }
 
-    static ClientException noSuchPartition(String topic, int partition, int partitions) {
+    public static ClientException noSuchPartition(String topic, int partition, int partitions) {
         return fatal(topic + " has no partition " + partition + "; it has " + partitions + ", counted from 0");
     }
 
@@ -80,7 +80,7 @@ public final class ClientException extends RuntimeException {
      * @param doing what was tried, as {@code creating topic orders}
      * @param detail the broker's own words, or null
      */
-    static void check(short code, String doing, String detail) {
+    public static void check(short code, String doing, String detail) {
         ErrorCode error = ErrorCode.of(code);
         if (error != ErrorCode.NONE) {
             throw of(error, doing, detail);

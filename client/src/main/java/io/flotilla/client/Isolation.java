@@ -17,7 +17,7 @@ public enum Isolation {
     }
 
     /** The value in Fetch and ListOffsets. */
-    byte code() {
+    public byte code() {
         return code;
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.client.topics.Offsets;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 

@@ -17,12 +17,12 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-    static Stream<TopicPartition> all(String topic, List<Integer> numbers) {
+    public static Stream<TopicPartition> all(String topic, List<Integer> numbers) {
         return numbers.stream().map(number -> new TopicPartition(topic, number));
     }
 
     /** Nests partitions as requests do: one {@code T} for each topic, with one {@code P} for each of its partitions. */
-    static <T, P> List<T> nest(
+    public static <T, P> List<T> nest(
             Collection<TopicPartition> partitions,
             Function<TopicPartition, P> toPartition,
             BiFunction<String, List<P>, T> toTopic) {

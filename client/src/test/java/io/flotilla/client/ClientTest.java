@@ -3,6 +3,11 @@ package io.flotilla.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.Groups;
+import io.flotilla.client.records.Fetcher;
+import io.flotilla.client.records.Producer;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

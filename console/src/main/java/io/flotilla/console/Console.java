@@ -1,13 +1,13 @@
 package io.flotilla.console;
 
-import io.flotilla.broker.config.ListenerConfig;
-import io.flotilla.broker.config.TlsProperties;
+import io.flotilla.broker.config.listeners.ListenerConfig;
+import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.net.tls.ListenerTls;
-import io.flotilla.client.ClientProfile;
-import io.flotilla.client.ClientSecurity;
-import io.flotilla.client.KafkaClient;
-import io.flotilla.client.Relay;
+import io.flotilla.client.connection.ClientProfile;
+import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.connection.Relay;
 import io.flotilla.console.access.AclPages;
 import io.flotilla.console.access.QuotaPages;
 import io.flotilla.console.access.UserPages;

@@ -1,13 +1,13 @@
 package io.flotilla.console;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ConfigException;
-import io.flotilla.broker.config.ConsoleProperties;
-import io.flotilla.broker.config.ListenerConfig;
-import io.flotilla.broker.config.ListenerSettings;
-import io.flotilla.broker.config.SaslProperties;
-import io.flotilla.broker.config.TlsProperties;
+import io.flotilla.broker.config.listeners.ListenerConfig;
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.SaslProperties;
+import io.flotilla.broker.config.listeners.TlsProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.ConsoleProperties;
 import io.flotilla.console.web.Policy;
 import io.flotilla.wire.frame.HostPort;
 import java.net.InetAddress;

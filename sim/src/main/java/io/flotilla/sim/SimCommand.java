@@ -1,7 +1,8 @@
 package io.flotilla.sim;
 
-import io.flotilla.cli.CommandException;
 import io.flotilla.cli.ExtraCommand;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.sim.faults.Fault;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Collections;

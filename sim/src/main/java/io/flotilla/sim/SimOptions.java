@@ -1,5 +1,6 @@
 package io.flotilla.sim;
 
+import io.flotilla.sim.faults.Fault;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;

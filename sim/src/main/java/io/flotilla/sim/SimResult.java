@@ -1,5 +1,6 @@
 package io.flotilla.sim;
 
+import io.flotilla.sim.world.SimulationFailure;
 import java.util.List;
 
 /**

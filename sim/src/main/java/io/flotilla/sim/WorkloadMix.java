@@ -1,5 +1,10 @@
 package io.flotilla.sim;
 
+import io.flotilla.sim.faults.Fault;
+import io.flotilla.sim.workloads.FloodWorkload;
+import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.sim.workloads.groups.StreamsWorkload;
+import io.flotilla.sim.workloads.share.ShareWorkload;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;

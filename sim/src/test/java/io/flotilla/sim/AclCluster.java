@@ -2,10 +2,11 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.config.AuthorizerProperties;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

@@ -8,7 +8,7 @@ import static io.flotilla.sim.RequiredRights.topic;
 import static io.flotilla.sim.RequiredRights.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.config.AuthorizerProperties;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
@@ -17,6 +17,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.sim.RequiredRights.Target;
+import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;

@@ -4,6 +4,7 @@ import static io.flotilla.sim.AclCluster.EVERYTHING;
 import static io.flotilla.sim.AclCluster.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddressTicketRequest;
 import io.flotilla.wire.message.AddressTicketResponse;

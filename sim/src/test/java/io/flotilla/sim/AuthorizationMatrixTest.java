@@ -10,6 +10,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.sim.AclCluster.Right;
 import io.flotilla.sim.RequiredRights.Row;
 import io.flotilla.sim.RequiredRights.Target;
+import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiVersionsRequest;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
+import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimClient;
+import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.sim.world.SimWorld;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.sim.RequiredRights.Row;
 import io.flotilla.sim.RequiredRights.Target;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;

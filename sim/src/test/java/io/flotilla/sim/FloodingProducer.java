@@ -1,5 +1,7 @@
 package io.flotilla.sim;
 
+import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;

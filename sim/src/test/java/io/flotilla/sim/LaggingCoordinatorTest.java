@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;

@@ -2,7 +2,7 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.metadata.ClusterView.PartitionView;
+import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.model.Damage;
 import io.flotilla.wire.frame.ErrorCode;

@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;

@@ -8,6 +8,8 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.WrongServing;
 import io.flotilla.log.LogRules;
 import io.flotilla.raft.core.SafetyRules;
+import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;

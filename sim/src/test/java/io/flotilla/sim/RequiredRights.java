@@ -14,6 +14,7 @@ import static io.flotilla.broker.security.acl.Operation.WRITE;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.sim.AclCluster.Right;
+import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;

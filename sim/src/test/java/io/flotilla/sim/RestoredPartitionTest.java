@@ -12,6 +12,8 @@ import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;

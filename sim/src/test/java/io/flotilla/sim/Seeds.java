@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.flotilla.sim.faults.Fault;
 import java.util.EnumSet;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;

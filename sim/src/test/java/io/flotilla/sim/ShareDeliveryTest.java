@@ -6,6 +6,7 @@ import static io.flotilla.sim.AclCluster.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;

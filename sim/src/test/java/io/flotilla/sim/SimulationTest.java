@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.faults.Fault;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

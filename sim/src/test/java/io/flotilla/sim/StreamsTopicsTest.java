@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.sim.AclCluster.Right;
+import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;

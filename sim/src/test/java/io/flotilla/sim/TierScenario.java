@@ -3,6 +3,8 @@ package io.flotilla.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.sim.world.Variant;
 import java.util.Map;
 
 /** The races that the order of tiered storage exists for. Correct brokers pass each, and one wrong variant fails it. */

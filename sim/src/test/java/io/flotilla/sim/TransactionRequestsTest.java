@@ -24,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTransactionsResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;

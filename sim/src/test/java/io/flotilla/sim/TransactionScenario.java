@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.check.Partition;
 import io.flotilla.check.Violation;
 import io.flotilla.check.Violation.Kind;
-import io.flotilla.sim.TransactionalProducer.Protocol;
-import io.flotilla.sim.TransactionalProducer.Status;
+import io.flotilla.sim.workloads.KeyedRecords;
+import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
+import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.Variant;
 import java.util.List;
 import java.util.stream.IntStream;
 

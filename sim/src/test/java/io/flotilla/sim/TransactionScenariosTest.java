@@ -3,7 +3,8 @@ package io.flotilla.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.check.Partition;
-import io.flotilla.sim.TransactionalProducer.Protocol;
+import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
+import io.flotilla.sim.world.Variant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

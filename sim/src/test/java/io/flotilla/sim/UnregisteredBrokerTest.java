@@ -1,5 +1,6 @@
 package io.flotilla.sim;
 
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UnregisterBrokerResponse;

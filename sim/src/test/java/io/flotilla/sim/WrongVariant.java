@@ -9,6 +9,7 @@ import io.flotilla.log.WrongLog;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.raft.core.SafetyRules;
 import io.flotilla.raft.core.WrongRaft;
+import io.flotilla.sim.world.Variant;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;

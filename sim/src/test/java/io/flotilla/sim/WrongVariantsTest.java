@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.check.Violation;
+import io.flotilla.sim.workloads.transactions.TransactionalProducer;
+import io.flotilla.sim.world.SimulationFailure;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.LongStream;

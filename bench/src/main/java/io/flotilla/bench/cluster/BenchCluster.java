@@ -1,7 +1,7 @@
 package io.flotilla.bench.cluster;
 
-import io.flotilla.cli.CommandException;
 import io.flotilla.cli.local.OwnSession;
+import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

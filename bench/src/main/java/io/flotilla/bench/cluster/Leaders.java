@@ -1,6 +1,6 @@
 package io.flotilla.bench.cluster;
 
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package io.flotilla.bench.cluster;
 
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import io.flotilla.log.fs.ParallelIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.flotilla.bench.cluster;
 
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,7 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.load.PerfTools.Sending;
+import io.flotilla.bench.load.clients.ConnectionLoad;
+import io.flotilla.bench.load.clients.PerfTools.Sending;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

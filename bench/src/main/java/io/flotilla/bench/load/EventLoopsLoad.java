@@ -1,6 +1,9 @@
 package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.bench.load.clients.FedBroker;
+import io.flotilla.bench.load.clients.Jvms;
+import io.flotilla.bench.load.clients.Stopwatch;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.bench.load.clients.FailoverLoad;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.load.PerfTools.Sending;
+import io.flotilla.bench.load.clients.PerfTools.Sending;
+import io.flotilla.bench.load.clients.RebalanceLoad;
+import io.flotilla.bench.load.clients.ShareLoad;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

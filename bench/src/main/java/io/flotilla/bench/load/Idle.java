@@ -1,6 +1,6 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,8 @@
 package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.bench.load.clients.ConnectionLoad;
+import io.flotilla.bench.load.clients.PacedProducer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

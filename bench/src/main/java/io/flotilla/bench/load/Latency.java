@@ -1,8 +1,9 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.load.PerfTools.EndToEnd;
-import io.flotilla.bench.load.PerfTools.Produced;
-import io.flotilla.bench.load.PerfTools.Sending;
+import io.flotilla.bench.load.clients.PerfTools.EndToEnd;
+import io.flotilla.bench.load.clients.PerfTools.Produced;
+import io.flotilla.bench.load.clients.PerfTools.Sending;
+import io.flotilla.bench.load.clients.ServicesLoad;
 import java.io.IOException;
 import java.util.Map;
 

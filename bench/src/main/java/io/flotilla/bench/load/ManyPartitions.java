@@ -2,6 +2,7 @@ package io.flotilla.bench.load;
 
 import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.ProcessFigures;
+import io.flotilla.bench.load.clients.Stopwatch;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.bench.load.clients.ConnectionLoad;
+import io.flotilla.bench.load.clients.Jvms;
+import io.flotilla.bench.load.clients.PacedProducer;
+import io.flotilla.bench.load.clients.Stopwatch;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.Programs;
+import io.flotilla.bench.load.clients.Jvms;
+import io.flotilla.bench.load.clients.PerfTools;
 import java.io.IOException;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.load.PerfTools.Sending;
+import io.flotilla.bench.load.clients.PerfTools.Sending;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

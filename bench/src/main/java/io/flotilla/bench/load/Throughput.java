@@ -1,8 +1,9 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.load.PerfTools.Consumed;
-import io.flotilla.bench.load.PerfTools.Produced;
-import io.flotilla.bench.load.PerfTools.Sending;
+import io.flotilla.bench.load.clients.Payloads;
+import io.flotilla.bench.load.clients.PerfTools.Consumed;
+import io.flotilla.bench.load.clients.PerfTools.Produced;
+import io.flotilla.bench.load.clients.PerfTools.Sending;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.flotilla.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.ClientSettings;
+import io.flotilla.bench.load.clients.ConnectionLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.flotilla.bench.profile;
 
 import io.flotilla.bench.cluster.Programs;
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

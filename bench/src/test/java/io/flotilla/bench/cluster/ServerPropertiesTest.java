@@ -3,7 +3,7 @@ package io.flotilla.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.flotilla.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.cli.CommandException;
+import io.flotilla.cli.options.CommandException;
 import org.junit.jupiter.api.Test;
 
 class DocPageTest {

@@ -1,7 +1,7 @@
 package io.flotilla.broker.balance;
 
-import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.wire.message.BrokerState;
 import java.util.Map;
 import java.util.Set;

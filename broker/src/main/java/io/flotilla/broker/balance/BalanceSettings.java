@@ -1,8 +1,8 @@
 package io.flotilla.broker.balance;
 
-import io.flotilla.broker.config.BalanceProperties;
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.StorageProperties;
+import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataImage;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.balance;
 
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.leaders.ClusterView;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

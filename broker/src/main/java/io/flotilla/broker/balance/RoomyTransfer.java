@@ -1,9 +1,9 @@
 package io.flotilla.broker.balance;
 
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.metadata.LeaderTransfer;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.wire.frame.ErrorCode;

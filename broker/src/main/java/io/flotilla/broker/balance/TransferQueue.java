@@ -2,7 +2,7 @@ package io.flotilla.broker.balance;
 
 import io.flotilla.broker.balance.plan.Plan.Transfer;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.metadata.LeaderTransfer;
+import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayDeque;

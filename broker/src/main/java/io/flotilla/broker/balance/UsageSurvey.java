@@ -3,7 +3,7 @@ package io.flotilla.broker.balance;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.BrokerInfo;
-import io.flotilla.broker.metadata.ClusterView;
+import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import java.util.ArrayList;
 import java.util.List;

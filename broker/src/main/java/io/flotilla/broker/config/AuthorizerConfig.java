@@ -1,5 +1,6 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.security.Principal;
 import java.nio.file.Path;
 import java.util.Set;

@@ -1,5 +1,11 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.listeners.Listeners;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.CleanerProperties;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.PropertyFile;
+import io.flotilla.broker.config.read.UnreadableFileException;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.KafkaSettings;
+import io.flotilla.broker.config.read.NearestName;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.ValueType;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;

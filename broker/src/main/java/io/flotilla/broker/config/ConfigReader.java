@@ -1,9 +1,18 @@
 package io.flotilla.broker.config;
 
-import static io.flotilla.broker.config.BrokerProperties.BROKER_ID;
-import static io.flotilla.broker.config.BrokerProperties.NODE_ID;
+import static io.flotilla.broker.config.properties.BrokerProperties.BROKER_ID;
+import static io.flotilla.broker.config.properties.BrokerProperties.NODE_ID;
 
-import io.flotilla.broker.config.PropertyFile.Entry;
+import io.flotilla.broker.config.listeners.Listeners;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.ReplicationProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.IgnoredSettings;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.PropertyFile.Entry;
+import io.flotilla.broker.config.read.StraySecrets;
+import io.flotilla.broker.config.read.ValueType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +24,7 @@ import java.util.stream.Stream;
  * Turns entries into a {@link BrokerConfig}, or into the list of everything that is wrong with them. What is added later replaces
  * what was added earlier. Used once.
  */
-final class ConfigReader {
+public final class ConfigReader {
     private static final List<ValueType> NO_SECRETS =
             List.of(ValueType.BOOLEAN, ValueType.SHORT, ValueType.INT, ValueType.LONG, ValueType.DOUBLE);
 
@@ -25,11 +34,11 @@ final class ConfigReader {
     private final StraySecrets straySecrets = new StraySecrets();
 
     /** @param source where the entries come from, for messages about what is missing */
-    ConfigReader(String source) {
+    public ConfigReader(String source) {
         this.draft = new ConfigDraft(source);
     }
 
-    ConfigReader file(List<Entry> entries) {
+    public ConfigReader file(List<Entry> entries) {
         for (Entry entry : entries) {
             Entry before = draft.entries.put(entry.name(), entry);
             // The name of an unknown entry may be a line of a key, and parse reports it anyway.
@@ -67,7 +76,7 @@ final class ConfigReader {
         return this;
     }
 
-    BrokerConfig finish() {
+    public BrokerConfig finish() {
         draft.entries.values().forEach(this::parse);
         matchIds();
         for (Property<?> property : BrokerProperties.all().values()) {

@@ -1,6 +1,9 @@
 package io.flotilla.broker.config;
 
-import io.flotilla.broker.config.PropertyFile.Entry;
+import io.flotilla.broker.config.listeners.ListenerProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.IgnoredSettings;
+import io.flotilla.broker.config.read.PropertyFile.Entry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,8 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.properties.ShareProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

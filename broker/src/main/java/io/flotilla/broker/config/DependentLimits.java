@@ -1,13 +1,16 @@
 package io.flotilla.broker.config;
 
-import static io.flotilla.broker.config.BrokerProperties.MESSAGE_MAX_BYTES;
-import static io.flotilla.broker.config.BrokerProperties.QUEUED_MAX_REQUEST_BYTES;
-import static io.flotilla.broker.config.BrokerProperties.RAFT_ELECTION_MS;
-import static io.flotilla.broker.config.BrokerProperties.RAFT_HEARTBEAT_MS;
-import static io.flotilla.broker.config.BrokerProperties.SOCKET_REQUEST_MAX_BYTES;
-import static io.flotilla.broker.config.GroupProperties.MAX_SESSION_TIMEOUT_MS;
-import static io.flotilla.broker.config.GroupProperties.MIN_SESSION_TIMEOUT_MS;
+import static io.flotilla.broker.config.properties.BrokerProperties.MESSAGE_MAX_BYTES;
+import static io.flotilla.broker.config.properties.BrokerProperties.QUEUED_MAX_REQUEST_BYTES;
+import static io.flotilla.broker.config.properties.BrokerProperties.RAFT_ELECTION_MS;
+import static io.flotilla.broker.config.properties.BrokerProperties.RAFT_HEARTBEAT_MS;
+import static io.flotilla.broker.config.properties.BrokerProperties.SOCKET_REQUEST_MAX_BYTES;
+import static io.flotilla.broker.config.properties.GroupProperties.MAX_SESSION_TIMEOUT_MS;
+import static io.flotilla.broker.config.properties.GroupProperties.MIN_SESSION_TIMEOUT_MS;
 
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.Property;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,5 +1,8 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.ShareStart;
+import io.flotilla.broker.config.read.ConfigLayers;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,9 @@
 package io.flotilla.broker.config;
 
-import io.flotilla.broker.config.PropertyFile.Entry;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.PropertyFile;
+import io.flotilla.broker.config.read.PropertyFile.Entry;
+import io.flotilla.broker.config.read.UnreadableFileException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

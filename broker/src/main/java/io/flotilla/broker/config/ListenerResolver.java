@@ -1,16 +1,26 @@
 package io.flotilla.broker.config;
 
-import static io.flotilla.broker.config.BrokerProperties.NODE_ID;
-import static io.flotilla.broker.config.BrokerProperties.VOTERS;
-import static io.flotilla.broker.config.ListenerProperties.ADDITIONAL_LISTENERS;
-import static io.flotilla.broker.config.ListenerProperties.ADVERTISED_LISTENERS;
-import static io.flotilla.broker.config.ListenerProperties.BOOTSTRAP_SERVERS;
-import static io.flotilla.broker.config.ListenerProperties.CONTROLLER_LISTENERS;
-import static io.flotilla.broker.config.ListenerProperties.INTER_BROKER_LISTENER;
-import static io.flotilla.broker.config.ListenerProperties.INTER_BROKER_PROTOCOL;
-import static io.flotilla.broker.config.ListenerProperties.LISTENERS;
-import static io.flotilla.broker.config.ListenerProperties.PROTOCOL_MAP;
+import static io.flotilla.broker.config.listeners.ListenerProperties.ADDITIONAL_LISTENERS;
+import static io.flotilla.broker.config.listeners.ListenerProperties.ADVERTISED_LISTENERS;
+import static io.flotilla.broker.config.listeners.ListenerProperties.BOOTSTRAP_SERVERS;
+import static io.flotilla.broker.config.listeners.ListenerProperties.CONTROLLER_LISTENERS;
+import static io.flotilla.broker.config.listeners.ListenerProperties.INTER_BROKER_LISTENER;
+import static io.flotilla.broker.config.listeners.ListenerProperties.INTER_BROKER_PROTOCOL;
+import static io.flotilla.broker.config.listeners.ListenerProperties.LISTENERS;
+import static io.flotilla.broker.config.listeners.ListenerProperties.PROTOCOL_MAP;
+import static io.flotilla.broker.config.properties.BrokerProperties.NODE_ID;
+import static io.flotilla.broker.config.properties.BrokerProperties.VOTERS;
 
+import io.flotilla.broker.config.listeners.Endpoint;
+import io.flotilla.broker.config.listeners.ListenerConfig;
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.Listeners;
+import io.flotilla.broker.config.listeners.SaslProperties;
+import io.flotilla.broker.config.listeners.SecurityProtocol;
+import io.flotilla.broker.config.listeners.TlsProperties;
+import io.flotilla.broker.config.properties.PeerProperties;
+import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.wire.frame.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,5 +1,9 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.wire.record.Compression;
 import java.util.Locale;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.read.ConfigLayers;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;

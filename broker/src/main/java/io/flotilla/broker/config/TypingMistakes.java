@@ -1,6 +1,8 @@
 package io.flotilla.broker.config;
 
-import io.flotilla.broker.config.PropertyFile.Entry;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
+import io.flotilla.broker.config.read.PropertyFile.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

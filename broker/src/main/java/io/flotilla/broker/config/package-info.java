@@ -1,5 +1,5 @@
 /**
- * Properties: what a user may set, its type, range, default and meaning, each said once in a table that parsing, checking,
- * DescribeConfigs and the documentation share. What a property does lives with whoever reads it, not here.
+ * The checked configuration of a broker, a topic and a group, built from files, variables and the tables in {@code properties}.
+ * What a property does lives with the code that reads it, not here.
  */
 package io.flotilla.broker.config;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.Endpoint;
+import io.flotilla.broker.config.listeners.Endpoint;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.BrokerInfo;
@@ -10,10 +10,10 @@ import io.flotilla.broker.metadata.Disks;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.InternalTopic;
-import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;

@@ -1,16 +1,16 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.StorageProperties;
+import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
 import io.flotilla.broker.metadata.InternalTopic;
-import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.log.model.LogId;

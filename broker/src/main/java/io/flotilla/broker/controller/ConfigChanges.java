@@ -1,10 +1,10 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.DeadLetterTopics;
-import io.flotilla.broker.config.GroupKeys;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.ValueType;
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;

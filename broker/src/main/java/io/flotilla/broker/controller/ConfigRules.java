@@ -1,13 +1,13 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerSettings;
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.GroupKey;
-import io.flotilla.broker.config.GroupKeys;
-import io.flotilla.broker.config.NearestName;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.TopicProperties;
-import io.flotilla.broker.config.TopicProperty;
+import io.flotilla.broker.config.properties.GroupKey;
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.NearestName;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;

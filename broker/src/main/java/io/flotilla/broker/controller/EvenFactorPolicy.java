@@ -1,7 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.ReplicationProperties;
+import io.flotilla.broker.config.properties.ReplicationProperties;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;

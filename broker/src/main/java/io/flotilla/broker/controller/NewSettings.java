@@ -1,7 +1,7 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.config.IgnoredSettings;
-import io.flotilla.broker.config.Property;
+import io.flotilla.broker.config.read.IgnoredSettings;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.metadata.Liveness;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.controller;
 
-import static io.flotilla.broker.config.UserPasswords.MAX_NAME_LENGTH;
+import static io.flotilla.broker.config.read.UserPasswords.MAX_NAME_LENGTH;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;

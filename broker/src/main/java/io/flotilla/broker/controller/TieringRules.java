@@ -1,18 +1,18 @@
 package io.flotilla.broker.controller;
 
-import static io.flotilla.broker.config.TopicProperties.CLEANUP_POLICY;
-import static io.flotilla.broker.config.TopicProperties.LOCAL_RETENTION_BYTES;
-import static io.flotilla.broker.config.TopicProperties.LOCAL_RETENTION_MS;
-import static io.flotilla.broker.config.TopicProperties.REMOTE_COPY_DISABLE;
-import static io.flotilla.broker.config.TopicProperties.REMOTE_DELETE_ON_DISABLE;
-import static io.flotilla.broker.config.TopicProperties.REMOTE_STORAGE;
-import static io.flotilla.broker.config.TopicProperties.RETENTION_BYTES;
-import static io.flotilla.broker.config.TopicProperties.RETENTION_MS;
+import static io.flotilla.broker.config.properties.TopicProperties.CLEANUP_POLICY;
+import static io.flotilla.broker.config.properties.TopicProperties.LOCAL_RETENTION_BYTES;
+import static io.flotilla.broker.config.properties.TopicProperties.LOCAL_RETENTION_MS;
+import static io.flotilla.broker.config.properties.TopicProperties.REMOTE_COPY_DISABLE;
+import static io.flotilla.broker.config.properties.TopicProperties.REMOTE_DELETE_ON_DISABLE;
+import static io.flotilla.broker.config.properties.TopicProperties.REMOTE_STORAGE;
+import static io.flotilla.broker.config.properties.TopicProperties.RETENTION_BYTES;
+import static io.flotilla.broker.config.properties.TopicProperties.RETENTION_MS;
 
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.RemoteStorageProperties;
-import io.flotilla.broker.config.Tiering;
-import io.flotilla.broker.config.TopicProperty;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
+import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,17 +1,17 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.Setting;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.Setting;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.Identifiers;
-import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterConfigRecord;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.RemoteStorageProperties;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Identifiers;

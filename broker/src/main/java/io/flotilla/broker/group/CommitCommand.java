@@ -1,5 +1,7 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import java.util.List;
 
 /**

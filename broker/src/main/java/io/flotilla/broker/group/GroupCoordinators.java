@@ -1,16 +1,17 @@
 package io.flotilla.broker.group;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.GroupProperties;
+import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.metadata.InternalTopic;
-import io.flotilla.broker.metadata.LeaderTable;
-import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.metadata.leaders.Liveness;
 import java.util.Map;
 import java.util.function.IntSupplier;
 

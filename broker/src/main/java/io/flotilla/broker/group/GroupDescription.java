@@ -1,5 +1,6 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.group.classic.GroupState;
 import java.util.List;
 
 /**

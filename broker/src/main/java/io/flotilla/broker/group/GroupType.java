@@ -2,6 +2,7 @@ package io.flotilla.broker.group;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.classic.ClassicProtocol;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;

@@ -2,10 +2,10 @@ package io.flotilla.broker.lag;
 
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.group.CommittedOffset;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.ListedGroup;
+import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;

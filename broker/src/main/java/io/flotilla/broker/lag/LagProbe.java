@@ -1,8 +1,8 @@
 package io.flotilla.broker.lag;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.metadata.ClusterView;
-import io.flotilla.broker.metadata.LeaderTable;
+import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.MeasureLagRequest;

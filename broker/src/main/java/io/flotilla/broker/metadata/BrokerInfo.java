@@ -1,6 +1,6 @@
 package io.flotilla.broker.metadata;
 
-import io.flotilla.broker.config.Endpoint;
+import io.flotilla.broker.config.listeners.Endpoint;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.GroupConfig;
+import io.flotilla.broker.config.read.ConfigLayers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;

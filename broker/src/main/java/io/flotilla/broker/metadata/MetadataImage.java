@@ -210,7 +210,7 @@ public final class MetadataImage {
     }
 
     /** Offset of the record that deleted a topic last; -1 if none was deleted. */
-    long lastDeletion() {
+    public long lastDeletion() {
         return lastDeletion;
     }
 

@@ -2,8 +2,8 @@ package io.flotilla.broker.monitor;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.replica.ReplicaMetrics;
-import io.flotilla.broker.replica.TopicTraffic;
+import io.flotilla.broker.replica.report.ReplicaMetrics;
+import io.flotilla.broker.replica.report.TopicTraffic;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;

@@ -1,10 +1,10 @@
 package io.flotilla.broker.monitor;
 
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.metadata.ClusterView;
-import io.flotilla.broker.metadata.LeaderTable;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;

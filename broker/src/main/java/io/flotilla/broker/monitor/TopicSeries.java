@@ -8,7 +8,7 @@ import io.flotilla.broker.metrics.Family;
 import io.flotilla.broker.metrics.Samples;
 import io.flotilla.broker.metrics.SeriesSource;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.replica.TopicTraffic;
+import io.flotilla.broker.replica.report.TopicTraffic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.flotilla.broker.net;
 
-import static io.flotilla.broker.config.RemoteStorageProperties.CHECKSUMS;
-import static io.flotilla.broker.config.RemoteStorageProperties.ENABLE;
-import static io.flotilla.broker.config.RemoteStorageProperties.ENCRYPTION;
-import static io.flotilla.broker.config.RemoteStorageProperties.ENDPOINT;
-import static io.flotilla.broker.config.RemoteStorageProperties.KMS_KEY;
-import static io.flotilla.broker.config.RemoteStorageProperties.PATH_STYLE;
-import static io.flotilla.broker.config.RemoteStorageProperties.REGION;
-import static io.flotilla.broker.config.RemoteStorageProperties.URL;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.CHECKSUMS;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.ENABLE;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.ENCRYPTION;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.ENDPOINT;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.KMS_KEY;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.PATH_STYLE;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.REGION;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.URL;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.SystemClock;

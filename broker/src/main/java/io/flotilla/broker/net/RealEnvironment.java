@@ -1,8 +1,8 @@
 package io.flotilla.broker.net;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.RemoteStorageProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.env.SystemRandom;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.peer;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.PeerProperties;
-import io.flotilla.broker.config.Secret;
+import io.flotilla.broker.config.properties.PeerProperties;
+import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.TlsContext;
 import java.security.cert.X509Certificate;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.peer;
 
-import io.flotilla.broker.config.Secret;
+import io.flotilla.broker.config.read.Secret;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.remote;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.RemoteStorageProperties;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;

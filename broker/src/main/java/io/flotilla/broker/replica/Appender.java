@@ -2,6 +2,9 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.VerificationGuard;
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
+import io.flotilla.broker.replica.produce.Strangers;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.remote.ManifestChange;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.RecordBatch;

@@ -1,8 +1,9 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.metadata.Leaders;
+import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.report.ReplicaReport;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.quorum.NodeSet;

@@ -1,6 +1,7 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.config.Durability;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.RecordBatch;

@@ -1,8 +1,9 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.config.Tiering;
 import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
 import io.flotilla.log.remote.Manifest;

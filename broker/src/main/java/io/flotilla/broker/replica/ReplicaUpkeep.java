@@ -1,5 +1,6 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.replica.produce.ProducerLimit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.LedPartition;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.report.TopicTraffic;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.BatchLimits;

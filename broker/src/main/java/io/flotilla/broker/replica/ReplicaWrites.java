@@ -3,6 +3,8 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;

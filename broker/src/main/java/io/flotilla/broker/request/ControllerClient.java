@@ -2,8 +2,8 @@ package io.flotilla.broker.request;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.ControllerChannel;
-import io.flotilla.broker.metadata.LeaderTable;
-import io.flotilla.broker.metadata.LeaderTable.Leader;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.security.Principal;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.request;
 
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.metadata.LeaderTable;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.PeerException;
 import io.flotilla.broker.peer.Peers;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.request;
 
-import io.flotilla.broker.config.ListenerSettings;
+import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.metrics.Metrics;

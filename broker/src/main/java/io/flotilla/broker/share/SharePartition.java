@@ -1,7 +1,7 @@
 package io.flotilla.broker.share;
 
 import io.flotilla.broker.config.GroupConfig.Delivery;
-import io.flotilla.broker.config.ShareStart;
+import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Waiters;

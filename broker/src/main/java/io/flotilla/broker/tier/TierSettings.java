@@ -1,7 +1,7 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.UploadProperties;
+import io.flotilla.broker.config.properties.UploadProperties;
 
 /** A broker's settings for uploads and sweeps; see {@link UploadProperties}. */
 public record TierSettings(int objectBytes, long uploadIntervalMs, long sweepIntervalMs, long backupIntervalMs) {

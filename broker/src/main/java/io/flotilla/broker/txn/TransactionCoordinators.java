@@ -1,7 +1,7 @@
 package io.flotilla.broker.txn;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.TransactionProperties;
+import io.flotilla.broker.config.properties.TransactionProperties;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
@@ -9,10 +9,10 @@ import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.InternalTopic;
-import io.flotilla.broker.metadata.LeaderTable;
-import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransactionOutcomesResponse;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.txn;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.TransactionProperties;
+import io.flotilla.broker.config.properties.TransactionProperties;
 
 /**
  * The coordinator's limits and intervals, in milliseconds.

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,13 @@ package io.flotilla.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.GroupKey;
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.read.KafkaSettings;
+import io.flotilla.broker.config.read.Property;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,10 @@ package io.flotilla.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.SaslProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.Property;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -3,6 +3,9 @@ package io.flotilla.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.config.listeners.ListenerConfig;
+import io.flotilla.broker.config.listeners.Listeners;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.wire.frame.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

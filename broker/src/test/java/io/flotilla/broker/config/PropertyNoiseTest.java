@@ -3,6 +3,11 @@ package io.flotilla.broker.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.PropertyFile;
+import io.flotilla.broker.config.read.TextLines;
+import io.flotilla.broker.config.read.UnreadableFileException;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;

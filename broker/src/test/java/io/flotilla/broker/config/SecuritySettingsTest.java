@@ -3,6 +3,13 @@ package io.flotilla.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.Listeners;
+import io.flotilla.broker.config.listeners.TlsProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.PrincipalMappingRules;
+import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.config.read.ValueType;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,7 +3,7 @@ package io.flotilla.broker.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.balance.BalanceSettings;
-import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.BalanceChanges.Target;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.TopicInfo;

@@ -8,10 +8,10 @@ import static io.flotilla.wire.frame.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.LoggedLines;
-import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.GroupConfig;
-import io.flotilla.broker.config.ShareStart;
 import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.config.properties.ShareStart;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;

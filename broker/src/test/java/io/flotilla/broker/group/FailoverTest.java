@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.group.GroupBed.Client;
+import io.flotilla.broker.group.classic.GroupState;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.Protocol;
+import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

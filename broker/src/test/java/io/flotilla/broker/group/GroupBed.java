@@ -6,6 +6,15 @@ import io.flotilla.broker.coordinator.PromptFuture;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.group.classic.GroupSettings;
+import io.flotilla.broker.group.classic.GroupState;
+import io.flotilla.broker.group.classic.JoinCommand;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
+import io.flotilla.broker.group.classic.SyncCommand;
+import io.flotilla.broker.group.classic.SyncResult;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,22 +29,22 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** A coordinator on a partition in memory, in virtual time, and members that talk to it. */
-final class GroupBed {
-    static final String GROUP = "g";
-    static final int SESSION_MS = 10_000;
-    static final int REBALANCE_MS = 60_000;
+public final class GroupBed {
+    public static final String GROUP = "g";
+    public static final int SESSION_MS = 10_000;
+    public static final int REBALANCE_MS = 60_000;
     static final int DELAY_MS = 3_000;
     static final int MAX_SIZE = 4;
     static final long RETENTION_MS = 3_600_000;
     static final long CHECK_MS = 60_000;
     static final int MAX_BATCH_BYTES = 10_000;
 
-    final TestLoop loop = new TestLoop();
+    public final TestLoop loop = new TestLoop();
     MachineHost<GroupMachine> host;
-    TestPartition partition;
+    public TestPartition partition;
     private int uuids;
 
-    GroupBed() {
+    public GroupBed() {
         this(MAX_SIZE);
     }
 
@@ -65,7 +74,7 @@ final class GroupBed {
         return answer;
     }
 
-    <R> R ask(Function<GroupMachine, Outcome<R>> command) {
+    public <R> R ask(Function<GroupMachine, Outcome<R>> command) {
         return submit(command).join();
     }
 
@@ -79,20 +88,20 @@ final class GroupBed {
         return group == null ? null : group.state();
     }
 
-    ErrorCode delete() {
+    public ErrorCode delete() {
         return ask(machine -> machine.delete(GROUP));
     }
 
-    List<ErrorCode> commit(CommitCommand command) {
+    public List<ErrorCode> commit(CommitCommand command) {
         return ask(machine -> machine.commit(command));
     }
 
     /** A new dynamic member that subscribes to a topic. */
-    Client client(String topic) {
+    public Client client(String topic) {
         return new Client(null, List.of(new Protocol("range", subscription(topic))));
     }
 
-    Client staticClient(String instanceId, String topic) {
+    public Client staticClient(String instanceId, String topic) {
         return new Client(instanceId, List.of(new Protocol("range", subscription(topic))));
     }
 
@@ -101,7 +110,7 @@ final class GroupBed {
     }
 
     /** A stable group of the clients; the first leads. */
-    void stabilize(Client... clients) {
+    public void stabilize(Client... clients) {
         List<CompletableFuture<JoinResult>> joins = new ArrayList<>();
         for (Client client : clients) {
             joins.add(client.join());
@@ -130,12 +139,12 @@ final class GroupBed {
         }
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** A consumer's subscription to one topic, as the Java client writes it in version 0. */
-    static byte[] subscription(String topic) {
+    public static byte[] subscription(String topic) {
         return ByteBuffer.allocate(2 + 4 + 2 + topic.length() + 4)
                 .putShort((short) 0)
                 .putInt(1)
@@ -169,11 +178,11 @@ final class GroupBed {
     }
 
     /** A member, and what it has been told. */
-    final class Client {
+    public final class Client {
         final String instanceId;
         String protocolType = "consumer";
         List<Protocol> protocols;
-        String id = "";
+        public String id = "";
         int generation = -1;
         int sessionMs = SESSION_MS;
         boolean idRequired;
@@ -231,7 +240,7 @@ final class GroupBed {
             return ask(machine -> machine.heartbeat(GROUP, identity(), generation));
         }
 
-        ErrorCode leave() {
+        public ErrorCode leave() {
             return ask(machine -> machine.leave(GROUP, List.of(identity()), null))
                     .each()
                     .get(0);
@@ -248,15 +257,15 @@ final class GroupBed {
         }
     }
 
-    static CommitCommand.OffsetToCommit offset(String topic, int partition, long offset, String metadata) {
+    public static CommitCommand.OffsetToCommit offset(String topic, int partition, long offset, String metadata) {
         return new CommitCommand.OffsetToCommit(partition(topic, partition), offset, 5, metadata);
     }
 
-    static TopicPartition partition(String topic, int partition) {
+    public static TopicPartition partition(String topic, int partition) {
         return new TopicPartition(topic, topicId(topic), partition);
     }
 
-    static UUID topicId(String topic) {
+    public static UUID topicId(String topic) {
         return UUID.nameUUIDFromBytes(bytes(topic));
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.PromptFuture;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;

@@ -4,6 +4,10 @@ import static io.flotilla.broker.group.GroupBed.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.GroupBed.Client;
+import io.flotilla.broker.group.classic.GroupState;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.SyncResult;
+import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -8,6 +8,11 @@ import static io.flotilla.broker.group.GroupBed.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.GroupBed.Client;
+import io.flotilla.broker.group.classic.GroupState;
+import io.flotilla.broker.group.classic.JoinCommand;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

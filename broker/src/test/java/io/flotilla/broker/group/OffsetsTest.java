@@ -10,6 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.CommitCommand.OffsetToCommit;
 import io.flotilla.broker.group.GroupBed.Client;
+import io.flotilla.broker.group.classic.EachResult;
+import io.flotilla.broker.group.classic.GroupState;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
+import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

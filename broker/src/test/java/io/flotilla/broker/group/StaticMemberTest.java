@@ -6,6 +6,11 @@ import static io.flotilla.broker.group.GroupBed.SESSION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.GroupBed.Client;
+import io.flotilla.broker.group.classic.EachResult;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
+import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;

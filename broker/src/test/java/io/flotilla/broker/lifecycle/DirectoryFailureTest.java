@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
-import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.TooManyOpenFilesException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
-import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.RecoveryFixture;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.ReadResult;

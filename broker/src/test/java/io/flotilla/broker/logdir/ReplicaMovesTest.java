@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
-import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestBroker;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.testing.NoLeaks;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.membership.Membership.Step;
 import io.flotilla.broker.replica.Batches;
-import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardStateJournal;

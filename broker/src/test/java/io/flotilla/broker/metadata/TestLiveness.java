@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.broker.metadata.leaders.Liveness;
 import java.util.TreeMap;
 
 /** Brokers are alive that the test says are. */

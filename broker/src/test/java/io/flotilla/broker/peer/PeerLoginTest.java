@@ -2,7 +2,7 @@ package io.flotilla.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.config.Secret;
+import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.request.TestConnection;

@@ -3,6 +3,7 @@ package io.flotilla.broker.replica;
 import static io.flotilla.broker.replica.ReplicaTest.assertStored;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;

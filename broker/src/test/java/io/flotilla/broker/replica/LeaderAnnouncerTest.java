@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.ScarceMemory;
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.metadata.LeaderTable.Leader;
-import io.flotilla.broker.metadata.Leaders;
+import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
+import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;

@@ -2,6 +2,8 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;

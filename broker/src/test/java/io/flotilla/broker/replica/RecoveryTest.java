@@ -2,6 +2,7 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;

@@ -3,6 +3,8 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.balance.DiskRelief;
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.GroupListener;

@@ -1,7 +1,8 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.metadata.LeaderTable;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.core.Role;
 import io.netty.buffer.ByteBuf;

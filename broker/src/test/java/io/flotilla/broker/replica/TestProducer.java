@@ -2,6 +2,7 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.coordinator.VerificationGuard;
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;

@@ -11,6 +11,8 @@ import static io.flotilla.wire.frame.ErrorCode.TRANSACTION_COORDINATOR_FENCED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.VerificationGuard;
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.TransactionMarker;

@@ -3,7 +3,7 @@ package io.flotilla.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.metadata.LeaderTable;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.peer.PeerException;
 import io.flotilla.broker.peer.Peers;

@@ -1,10 +1,10 @@
 package io.flotilla.cli.local;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.ConfigException;
-import io.flotilla.broker.config.ConsoleProperties;
-import io.flotilla.broker.config.SecurityProtocol;
+import io.flotilla.broker.config.listeners.SecurityProtocol;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.ConsoleProperties;
 import io.flotilla.console.ConsoleSettings;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.meta.MetaProperties;

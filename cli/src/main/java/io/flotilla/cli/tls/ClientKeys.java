@@ -2,14 +2,14 @@ package io.flotilla.cli.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.TlsProperties;
+import io.flotilla.broker.config.listeners.TlsProperties;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.net.tls.KeySource;
 import io.flotilla.broker.net.tls.KeyStores;
 import io.flotilla.broker.net.tls.OwnKeys;
 import io.flotilla.broker.net.tls.StorePassword;
 import io.flotilla.broker.net.tls.TlsOffer;
-import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.connection.ClientSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -2,7 +2,7 @@ package io.flotilla.cli.local;
 
 import com.sun.net.httpserver.HttpServer;
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;

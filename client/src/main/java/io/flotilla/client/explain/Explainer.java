@@ -1,6 +1,6 @@
 package io.flotilla.client.explain;
 
-import io.flotilla.client.ReplicaReports.Report;
+import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.client.explain.Explanation.Finding;
 import io.flotilla.client.explain.Explanation.Offsets;
 import io.flotilla.client.explain.Explanation.Row;

@@ -1,6 +1,6 @@
 package io.flotilla.client.explain;
 
-import io.flotilla.client.ReplicaReports.Report;
+import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;

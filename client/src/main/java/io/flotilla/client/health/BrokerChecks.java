@@ -1,10 +1,10 @@
 package io.flotilla.client.health;
 
 import io.flotilla.client.Amounts;
-import io.flotilla.client.Balancing;
-import io.flotilla.client.ClusterState;
-import io.flotilla.client.ClusterState.Broker;
-import io.flotilla.client.ClusterState.Disk;
+import io.flotilla.client.admin.Balancing;
+import io.flotilla.client.admin.ClusterState;
+import io.flotilla.client.admin.ClusterState.Broker;
+import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;

@@ -1,6 +1,6 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.ClusterState;
+import io.flotilla.client.admin.ClusterState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;

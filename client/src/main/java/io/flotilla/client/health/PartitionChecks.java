@@ -1,9 +1,9 @@
 package io.flotilla.client.health;
 
 import io.flotilla.client.Amounts;
-import io.flotilla.client.BlockedQueue;
-import io.flotilla.client.ClusterState;
-import io.flotilla.client.ClusterState.Partition;
+import io.flotilla.client.admin.ClusterState;
+import io.flotilla.client.admin.ClusterState.Partition;
+import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.ClusterState;
-import io.flotilla.client.ClusterState.Partition;
+import io.flotilla.client.admin.ClusterState;
+import io.flotilla.client.admin.ClusterState.Partition;
 import java.util.List;
 
 /**

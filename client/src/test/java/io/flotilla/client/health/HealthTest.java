@@ -2,10 +2,10 @@ package io.flotilla.client.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.ClusterState;
-import io.flotilla.client.ClusterState.Broker;
-import io.flotilla.client.ClusterState.Disk;
-import io.flotilla.client.ClusterState.Partition;
+import io.flotilla.client.admin.ClusterState;
+import io.flotilla.client.admin.ClusterState.Broker;
+import io.flotilla.client.admin.ClusterState.Disk;
+import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;

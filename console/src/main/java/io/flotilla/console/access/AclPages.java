@@ -1,6 +1,6 @@
 package io.flotilla.console.access;
 
-import io.flotilla.client.Acls;
+import io.flotilla.client.admin.Acls;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;

@@ -1,6 +1,6 @@
 package io.flotilla.console.access;
 
-import io.flotilla.client.Quotas;
+import io.flotilla.client.admin.Quotas;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Part;

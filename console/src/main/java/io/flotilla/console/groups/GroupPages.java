@@ -1,9 +1,9 @@
 package io.flotilla.console.groups;
 
-import io.flotilla.client.Group;
-import io.flotilla.client.Groups;
-import io.flotilla.client.Groups.Listed;
-import io.flotilla.client.Partial;
+import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.Groups;
+import io.flotilla.client.groups.Groups.Listed;
+import io.flotilla.client.topics.Partial;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;

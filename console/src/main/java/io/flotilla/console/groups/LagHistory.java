@@ -1,6 +1,6 @@
 package io.flotilla.console.groups;
 
-import io.flotilla.client.Group;
+import io.flotilla.client.groups.Group;
 import io.flotilla.console.groups.Trend.Sample;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Visit;

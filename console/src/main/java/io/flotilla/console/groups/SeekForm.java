@@ -1,10 +1,10 @@
 package io.flotilla.console.groups;
 
-import io.flotilla.client.Group;
 import io.flotilla.client.Position;
-import io.flotilla.client.Seek;
 import io.flotilla.client.TopicPartition;
-import io.flotilla.client.Topics;
+import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.Seek;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;

@@ -1,7 +1,7 @@
 package io.flotilla.console.overview;
 
-import io.flotilla.client.Balancing;
-import io.flotilla.client.ClusterState;
+import io.flotilla.client.admin.Balancing;
+import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.health.Finding;
 import io.flotilla.client.health.Health;
 import io.flotilla.console.web.Formats;

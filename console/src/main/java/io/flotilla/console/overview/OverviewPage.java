@@ -1,7 +1,7 @@
 package io.flotilla.console.overview;
 
-import io.flotilla.client.ClusterInspector;
-import io.flotilla.client.Traffic;
+import io.flotilla.client.admin.ClusterInspector;
+import io.flotilla.client.admin.Traffic;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;

@@ -1,6 +1,6 @@
 package io.flotilla.console.overview;
 
-import io.flotilla.client.Traffic;
+import io.flotilla.client.admin.Traffic;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.flotilla.console.partition;
 
-import io.flotilla.client.ReplicaReports;
+import io.flotilla.client.admin.ReplicaReports;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.flotilla.console.partition;
 
-import io.flotilla.client.ReplicaReports;
+import io.flotilla.client.admin.ReplicaReports;
 import io.flotilla.client.explain.Explainer;
 import io.flotilla.client.explain.Explanation;
 import io.flotilla.console.http.Response;

@@ -1,6 +1,6 @@
 package io.flotilla.console.records;
 
-import io.flotilla.client.RecordBrowser.Page;
+import io.flotilla.client.records.RecordBrowser.Page;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Visit;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.flotilla.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.client.NewRecord;
-import io.flotilla.client.Producer;
-import io.flotilla.client.Topics;
+import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Producer;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Refusal;

@@ -1,12 +1,12 @@
 package io.flotilla.console.records;
 
-import io.flotilla.client.Found;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
-import io.flotilla.client.RecordBrowser;
-import io.flotilla.client.RecordBrowser.Page;
-import io.flotilla.client.RecordQuery;
-import io.flotilla.client.RecordQuery.Direction;
+import io.flotilla.client.records.Found;
+import io.flotilla.client.records.RecordBrowser;
+import io.flotilla.client.records.RecordBrowser.Page;
+import io.flotilla.client.records.RecordQuery;
+import io.flotilla.client.records.RecordQuery.Direction;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Positions;

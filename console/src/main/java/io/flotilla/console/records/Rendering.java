@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
-import io.flotilla.client.Excerpt;
+import io.flotilla.client.records.Excerpt;
 import io.flotilla.console.web.Refusal;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -1,6 +1,6 @@
 package io.flotilla.console.topics;
 
-import io.flotilla.client.TopicDetails;
+import io.flotilla.client.topics.TopicDetails;
 import java.util.Comparator;
 
 /** How well a partition is replicated, from best to worst. */

@@ -1,7 +1,7 @@
 package io.flotilla.console.topics;
 
-import io.flotilla.client.TopicDetails;
-import io.flotilla.client.Topics;
+import io.flotilla.client.topics.TopicDetails;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Paging;

@@ -1,10 +1,10 @@
 package io.flotilla.console.topics;
 
-import io.flotilla.client.Group;
-import io.flotilla.client.Groups;
-import io.flotilla.client.Partial;
-import io.flotilla.client.TopicDetails;
-import io.flotilla.client.Topics;
+import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.Groups;
+import io.flotilla.client.topics.Partial;
+import io.flotilla.client.topics.TopicDetails;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Part;

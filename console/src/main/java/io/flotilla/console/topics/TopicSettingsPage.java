@@ -1,10 +1,10 @@
 package io.flotilla.console.topics;
 
-import io.flotilla.broker.config.TopicProperties;
-import io.flotilla.broker.config.TopicProperty;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.client.Amounts;
-import io.flotilla.client.Configs;
-import io.flotilla.client.Topics;
+import io.flotilla.client.admin.Configs;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;

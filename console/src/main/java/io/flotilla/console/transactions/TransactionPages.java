@@ -1,6 +1,6 @@
 package io.flotilla.console.transactions;
 
-import io.flotilla.client.Transactions;
+import io.flotilla.client.admin.Transactions;
 import io.flotilla.console.web.Router;
 
 /** Lists the open transactions. */

@@ -1,7 +1,7 @@
 package io.flotilla.console.web;
 
-import io.flotilla.client.ClientSecurity;
-import io.flotilla.client.KafkaClient;
+import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.client.connection.KafkaClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

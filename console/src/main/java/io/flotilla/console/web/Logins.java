@@ -1,7 +1,7 @@
 package io.flotilla.console.web;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.console.http.Request;
 import io.flotilla.console.http.Response;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.flotilla.console.web;
 
-import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.connection.ClientSecurity;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

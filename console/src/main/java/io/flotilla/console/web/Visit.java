@@ -3,7 +3,7 @@ package io.flotilla.console.web;
 import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
-import io.flotilla.client.KafkaClient;
+import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.console.http.Request;
 import io.flotilla.console.http.Response;
 import java.nio.charset.StandardCharsets;

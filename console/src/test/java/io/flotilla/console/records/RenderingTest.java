@@ -3,7 +3,7 @@ package io.flotilla.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.Excerpt;
+import io.flotilla.client.records.Excerpt;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

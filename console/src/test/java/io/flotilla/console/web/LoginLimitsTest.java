@@ -3,7 +3,7 @@ package io.flotilla.console.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.connection.ClientSecurity;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,6 +2,13 @@ package io.flotilla.broker.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.PropertyFile;
+import io.flotilla.broker.config.read.TextLines;
+import io.flotilla.broker.config.read.UnreadableFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

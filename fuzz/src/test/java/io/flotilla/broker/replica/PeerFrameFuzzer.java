@@ -1,6 +1,6 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.metadata.Leaders;
+import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.fuzz.Fuzz;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.Outbox;

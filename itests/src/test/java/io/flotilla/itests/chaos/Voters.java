@@ -1,8 +1,8 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.client.KafkaClient;
-import io.flotilla.client.ReplicaReports;
-import io.flotilla.client.ReplicaReports.Report;
+import io.flotilla.client.admin.ReplicaReports;
+import io.flotilla.client.admin.ReplicaReports.Report;
+import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.net.tls.TlsEngines;
 import io.flotilla.cli.tls.ClientKeys;
-import io.flotilla.client.ClientSecurity;
+import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;

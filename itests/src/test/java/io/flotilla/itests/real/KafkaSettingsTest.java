@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
 import io.flotilla.broker.config.BrokerSettings;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.Property;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

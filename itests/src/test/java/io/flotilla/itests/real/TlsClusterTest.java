@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.broker.Broker;
-import io.flotilla.broker.config.AuthorizerProperties;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.client.tls.CertificateAuthority.Identity;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

@@ -5,8 +5,8 @@ import static io.flotilla.itests.real.TransactionTest.begin;
 import static io.flotilla.itests.real.TransactionTest.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.KafkaClient;
-import io.flotilla.client.Transactions;
+import io.flotilla.client.admin.Transactions;
+import io.flotilla.client.connection.KafkaClient;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.BrokerTestHooks;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metrics.Metrics;

@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.config.BrokerProperties;
-import io.flotilla.broker.config.GroupKeys;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.RemoteStorageProperties;
-import io.flotilla.broker.config.TopicProperties;
-import io.flotilla.broker.config.ValueType;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;

@@ -1,13 +1,13 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.config.BrokerSettings;
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.ConfigSource;
-import io.flotilla.broker.config.GroupKey;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.Setting;
-import io.flotilla.broker.config.TopicProperty;
-import io.flotilla.broker.config.ValueType;
+import io.flotilla.broker.config.properties.GroupKey;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.ConfigSource;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Setting;
+import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import io.flotilla.wire.message.DescribeConfigsResponse.Synonym;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.metadata.BrokerInfo;
-import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;

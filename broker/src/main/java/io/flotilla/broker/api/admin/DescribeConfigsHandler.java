@@ -2,10 +2,10 @@ package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.GroupKeys;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;

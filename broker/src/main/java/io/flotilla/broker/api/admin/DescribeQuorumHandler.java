@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.config.Endpoint;
+import io.flotilla.broker.config.listeners.Endpoint;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataCache;

@@ -1,10 +1,10 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.metadata.ClusterView;
-import io.flotilla.broker.metadata.ClusterView.PartitionView;
-import io.flotilla.broker.metadata.LeaderTransfer;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
+import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;

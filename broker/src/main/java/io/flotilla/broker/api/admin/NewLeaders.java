@@ -2,9 +2,9 @@ package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.metadata.ClusterView;
-import io.flotilla.broker.metadata.ClusterView.PartitionView;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
 import io.flotilla.broker.request.Steps;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.metadata.LeaderTable.Leader;
+import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.request.Steps;

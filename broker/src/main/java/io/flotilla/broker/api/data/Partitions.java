@@ -2,11 +2,11 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.BrokerInfo;
-import io.flotilla.broker.metadata.LeaderTable;
-import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.security.acl.Operation;

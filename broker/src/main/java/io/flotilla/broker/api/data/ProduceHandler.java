@@ -2,14 +2,14 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
-import io.flotilla.broker.metadata.LeaderTable.Leader;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Acks;
-import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Recompressor;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;

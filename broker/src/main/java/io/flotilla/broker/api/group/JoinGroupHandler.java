@@ -1,10 +1,10 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.group.GroupCoordinators;
-import io.flotilla.broker.group.JoinCommand;
-import io.flotilla.broker.group.JoinResult;
-import io.flotilla.broker.group.MemberIdentity;
-import io.flotilla.broker.group.Protocol;
+import io.flotilla.broker.group.classic.JoinCommand;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;

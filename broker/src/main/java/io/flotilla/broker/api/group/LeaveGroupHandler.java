@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.group.EachResult;
 import io.flotilla.broker.group.GroupCoordinators;
-import io.flotilla.broker.group.MemberIdentity;
+import io.flotilla.broker.group.classic.EachResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;

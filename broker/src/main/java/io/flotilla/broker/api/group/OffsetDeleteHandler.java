@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.group.GroupCoordinators;
-import io.flotilla.broker.group.TopicPartition;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;

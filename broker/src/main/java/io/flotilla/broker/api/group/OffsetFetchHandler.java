@@ -2,10 +2,10 @@ package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.api.data.Partitions;
-import io.flotilla.broker.group.CommittedOffset;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
-import io.flotilla.broker.group.TopicPartition;
+import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.internal;
 
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.metadata.LeaderTransfer;
+import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.replica.Replica;

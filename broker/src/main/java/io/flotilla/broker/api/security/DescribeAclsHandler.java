@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.security;
 
-import io.flotilla.broker.config.AuthorizerProperties;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;

@@ -2,7 +2,7 @@ package io.flotilla.broker.api.share;
 
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.metadata.BrokerInfo;
-import io.flotilla.broker.metadata.LeaderTable.Leader;
+import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;

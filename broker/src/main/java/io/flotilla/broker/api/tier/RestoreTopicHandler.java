@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.tier;
 
 import io.flotilla.broker.api.admin.MetadataLeader;
-import io.flotilla.broker.config.ConfigLayers;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.MetadataCache;

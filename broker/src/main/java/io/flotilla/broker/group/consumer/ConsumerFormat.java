@@ -1,6 +1,6 @@
 package io.flotilla.broker.group.consumer;
 
-import io.flotilla.broker.group.Protocol;
+import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.membership.GroupFormat;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.RecordKey;

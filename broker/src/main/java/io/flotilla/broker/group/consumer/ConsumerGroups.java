@@ -2,9 +2,9 @@ package io.flotilla.broker.group.consumer;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.group.ClassicProtocol;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.GroupContext;
+import io.flotilla.broker.group.classic.ClassicProtocol;
 import io.flotilla.broker.group.membership.Change;
 import io.flotilla.broker.group.membership.Heartbeat;
 import io.flotilla.broker.group.membership.MemberGroups;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.group.consumer;
 
-import io.flotilla.broker.group.Protocol;
+import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.group.consumer;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.ConsumerGroupProperties;
-import io.flotilla.broker.config.GroupProperties;
+import io.flotilla.broker.config.properties.ConsumerGroupProperties;
+import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.group.assignor.Assignor;
 import io.flotilla.broker.metadata.GroupConfigs;
 import java.util.List;

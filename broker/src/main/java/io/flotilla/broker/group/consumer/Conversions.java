@@ -2,10 +2,10 @@ package io.flotilla.broker.group.consumer;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.group.ClassicSnapshot;
 import io.flotilla.broker.group.GroupContext;
-import io.flotilla.broker.group.MemberIdentity;
-import io.flotilla.broker.group.Protocol;
+import io.flotilla.broker.group.classic.ClassicSnapshot;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.consumer.ConsumerSettings.Migration;
 import io.flotilla.broker.group.membership.Change;
 import io.flotilla.broker.group.membership.Progress;

@@ -1,20 +1,20 @@
 package io.flotilla.broker.net.tls;
 
-import static io.flotilla.broker.config.TlsProperties.KEYSTORE_CHAIN;
-import static io.flotilla.broker.config.TlsProperties.KEYSTORE_KEY;
-import static io.flotilla.broker.config.TlsProperties.KEYSTORE_LOCATION;
-import static io.flotilla.broker.config.TlsProperties.KEYSTORE_PASSWORD;
-import static io.flotilla.broker.config.TlsProperties.KEY_LOCATION;
-import static io.flotilla.broker.config.TlsProperties.KEY_MANAGER;
-import static io.flotilla.broker.config.TlsProperties.KEY_PASSWORD;
-import static io.flotilla.broker.config.TlsProperties.TRUSTSTORE_CERTIFICATES;
-import static io.flotilla.broker.config.TlsProperties.TRUSTSTORE_LOCATION;
-import static io.flotilla.broker.config.TlsProperties.TRUSTSTORE_PASSWORD;
+import static io.flotilla.broker.config.listeners.TlsProperties.KEYSTORE_CHAIN;
+import static io.flotilla.broker.config.listeners.TlsProperties.KEYSTORE_KEY;
+import static io.flotilla.broker.config.listeners.TlsProperties.KEYSTORE_LOCATION;
+import static io.flotilla.broker.config.listeners.TlsProperties.KEYSTORE_PASSWORD;
+import static io.flotilla.broker.config.listeners.TlsProperties.KEY_LOCATION;
+import static io.flotilla.broker.config.listeners.TlsProperties.KEY_MANAGER;
+import static io.flotilla.broker.config.listeners.TlsProperties.KEY_PASSWORD;
+import static io.flotilla.broker.config.listeners.TlsProperties.TRUSTSTORE_CERTIFICATES;
+import static io.flotilla.broker.config.listeners.TlsProperties.TRUSTSTORE_LOCATION;
+import static io.flotilla.broker.config.listeners.TlsProperties.TRUSTSTORE_PASSWORD;
 
-import io.flotilla.broker.config.ListenerSettings;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.Secret;
-import io.flotilla.broker.config.TlsProperties.ClientAuth;
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.TlsProperties.ClientAuth;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Secret;
 import io.flotilla.log.fs.FileSystem;
 import java.io.IOException;
 import java.security.cert.X509Certificate;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.net.tls;
 
-import io.flotilla.broker.config.ListenerSettings;
-import io.flotilla.broker.config.Property;
-import io.flotilla.broker.config.Secret;
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Secret;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import java.io.IOException;

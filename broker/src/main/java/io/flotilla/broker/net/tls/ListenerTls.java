@@ -1,6 +1,6 @@
 package io.flotilla.broker.net.tls;
 
-import io.flotilla.broker.config.ListenerSettings;
+import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.TlsContext;
 import io.flotilla.log.fs.FileSystem;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.net.tls;
 
-import io.flotilla.broker.config.ListenerSettings;
-import io.flotilla.broker.config.TlsProperties;
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.TlsProperties;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.security.authn;
 
-import io.flotilla.broker.config.JaasEntry;
-import io.flotilla.broker.config.ListenerSettings;
-import io.flotilla.broker.config.SaslProperties;
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.SaslProperties;
+import io.flotilla.broker.config.read.JaasEntry;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.env.Scheduler;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.security.authn;
 
-import io.flotilla.broker.config.ListenerSettings;
-import io.flotilla.broker.config.SaslProperties;
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.security.authn.SaslStep.Failure;
 import io.flotilla.broker.security.authn.SaslStep.Success;

@@ -1,16 +1,16 @@
 package io.flotilla.broker.share.deadletter;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.DeadLetterTopics;
-import io.flotilla.broker.config.ShareProperties;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.ShareProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.metadata.LeaderTable;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.wire.frame.ErrorCode;

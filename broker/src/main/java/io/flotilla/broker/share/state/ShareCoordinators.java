@@ -1,15 +1,15 @@
 package io.flotilla.broker.share.state;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.ShareCoordinatorProperties;
+import io.flotilla.broker.config.properties.ShareCoordinatorProperties;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.InternalTopic;
-import io.flotilla.broker.metadata.LeaderTable;
-import io.flotilla.broker.metadata.Liveness;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.ReadShareStateResponse;
 import io.flotilla.wire.message.ShareOffsetsRequest;

@@ -1,13 +1,13 @@
 package io.flotilla.broker.tier.restore;
 
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.group.CommittedOffset;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.ListedGroup;
+import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;

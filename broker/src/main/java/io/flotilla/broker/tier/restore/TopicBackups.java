@@ -1,7 +1,7 @@
 package io.flotilla.broker.tier.restore;
 
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataImage;

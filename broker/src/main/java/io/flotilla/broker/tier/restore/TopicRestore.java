@@ -2,8 +2,8 @@ package io.flotilla.broker.tier.restore;
 
 import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.data.PartitionCalls;
-import io.flotilla.broker.config.ConfigLayers;
-import io.flotilla.broker.config.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.ApiException;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.txn.partition;
 
 import io.flotilla.broker.coordinator.VerificationGuard;
-import io.flotilla.broker.replica.Acks;
-import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.produce.Acks;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionVerifier;
 import io.flotilla.broker.txn.TxnPartition;

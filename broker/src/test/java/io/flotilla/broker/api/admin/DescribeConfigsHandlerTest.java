@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.broker.config.BrokerSettings;
-import io.flotilla.broker.config.ConfigSource;
-import io.flotilla.broker.config.TopicProperties;
-import io.flotilla.broker.config.ValueType;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigSource;
+import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;

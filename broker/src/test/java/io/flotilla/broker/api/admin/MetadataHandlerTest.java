@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.metadata.BrokerInfo;
-import io.flotilla.broker.metadata.ClusterView;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ApiKey;

@@ -4,8 +4,8 @@ import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Batches;
-import io.flotilla.broker.replica.ProduceResult;
 import io.flotilla.broker.replica.TestTransactions;
+import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeProducersRequest;

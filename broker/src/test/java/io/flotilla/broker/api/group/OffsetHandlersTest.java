@@ -3,9 +3,9 @@ package io.flotilla.broker.api.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.CommitCommand;
-import io.flotilla.broker.group.MemberIdentity;
 import io.flotilla.broker.group.TestCoordinators;
-import io.flotilla.broker.group.TopicPartition;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

@@ -4,8 +4,8 @@ import static io.flotilla.broker.replica.TestMetadata.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.data.Partitions;
-import io.flotilla.broker.config.ConfigLayers;
 import io.flotilla.broker.config.GroupConfig;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.Feature;

@@ -3,12 +3,12 @@ package io.flotilla.broker.group.consumer;
 import static io.flotilla.broker.group.consumer.ConsumerBed.GROUP;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.group.JoinCommand;
-import io.flotilla.broker.group.JoinResult;
-import io.flotilla.broker.group.MemberIdentity;
-import io.flotilla.broker.group.Protocol;
-import io.flotilla.broker.group.SyncCommand;
-import io.flotilla.broker.group.SyncResult;
+import io.flotilla.broker.group.classic.JoinCommand;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
+import io.flotilla.broker.group.classic.SyncCommand;
+import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerProtocolAssignment;
 import io.flotilla.wire.message.ConsumerProtocolSubscription;

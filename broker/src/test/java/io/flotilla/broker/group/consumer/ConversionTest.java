@@ -3,8 +3,8 @@ package io.flotilla.broker.group.consumer;
 import static io.flotilla.broker.group.consumer.ConsumerBed.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.group.JoinResult;
-import io.flotilla.broker.group.MemberIdentity;
+import io.flotilla.broker.group.classic.JoinResult;
+import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.consumer.ConsumerBed.Client;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupPlugins;
-import io.flotilla.broker.group.GroupSettings;
+import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metrics.Metrics;

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.CommitCommand;
-import io.flotilla.broker.group.JoinCommand;
-import io.flotilla.broker.group.MemberIdentity;
-import io.flotilla.broker.group.Protocol;
+import io.flotilla.broker.group.classic.JoinCommand;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.streams.StreamsBed.Member;
 import io.flotilla.broker.group.streams.topology.Status;
 import io.flotilla.broker.group.streams.topology.Topologies;

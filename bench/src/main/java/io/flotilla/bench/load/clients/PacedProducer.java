@@ -1,0 +1,98 @@
+package io.flotilla.bench.load.clients;
+
+import io.flotilla.bench.cluster.ClientSettings;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** A producer with acks=all that sends records when they are due, whatever has become of those before. Not thread-safe. */
+public final class PacedProducer implements AutoCloseable {
+    private static final int BATCH_BYTES = 65_536;
+
+    private final KafkaProducer<byte[], byte[]> producer;
+    private final String topic;
+    private final byte[] value;
+
+    public PacedProducer(String bootstrap, String topic, int recordBytes, int lingerMs) {
+        this(bootstrap, topic, recordBytes, Map.of("linger.ms", lingerMs, "batch.size", BATCH_BYTES));
+    }
+
+    /** @param settings of the producer, where they differ from its defaults */
+    public PacedProducer(String bootstrap, String topic, int recordBytes, Map<String, ?> settings) {
+        Properties config = ClientSettings.of(bootstrap, settings);
+        this.producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        this.topic = topic;
+        this.value = new byte[recordBytes];
+    }
+
+    /** How much was sent, and the time until all of it was acknowledged. */
+    public record Burst(long records, double seconds) {
+        public double recordsPerSecond() {
+            return records / seconds;
+        }
+    }
+
+    /**
+     * Sends as fast as it goes for so long, and waits for all of it.
+     *
+     * @throws ExecutionException if a record was not acknowledged
+     */
+    public Burst sendAsFastAsItGoes(int seconds) throws ExecutionException {
+        AtomicLong failed = new AtomicLong();
+        long begin = System.nanoTime();
+        long records = 0;
+        for (; System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(seconds); records++) {
+            producer.send(
+                    new ProducerRecord<>(topic, value),
+                    (metadata, failure) -> failed.addAndGet(failure == null ? 0 : 1));
+        }
+        flush(failed);
+        double nanos = System.nanoTime() - begin;
+        return new Burst(records, nanos / TimeUnit.SECONDS.toNanos(1));
+    }
+
+    /**
+     * Sends so many records in each second and waits for all of them.
+     *
+     * @return nanoseconds from when each record was due to its acknowledgement, in order of size
+     * @throws ExecutionException if a record was not acknowledged
+     */
+    public long[] send(int recordsPerSecond, int seconds) throws ExecutionException {
+        long[] latencies = new long[recordsPerSecond * seconds];
+        AtomicLong failed = new AtomicLong();
+        long begin = System.nanoTime();
+        for (int i = 0; i < latencies.length; i++) {
+            int number = i;
+            long due = begin + i * TimeUnit.SECONDS.toNanos(1) / recordsPerSecond;
+            while (System.nanoTime() - due < 0) {
+                LockSupport.parkNanos(due - System.nanoTime());
+            }
+            producer.send(new ProducerRecord<>(topic, value), (metadata, failure) -> {
+                latencies[number] = System.nanoTime() - due;
+                failed.addAndGet(failure == null ? 0 : 1);
+            });
+        }
+        flush(failed);
+        Arrays.sort(latencies);
+        return latencies;
+    }
+
+    private void flush(AtomicLong failed) throws ExecutionException {
+        producer.flush();
+        if (failed.get() > 0) {
+            throw new ExecutionException(failed + " records were not acknowledged", null);
+        }
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+    }
+}

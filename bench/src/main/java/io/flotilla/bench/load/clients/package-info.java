@@ -1,0 +1,2 @@
+/** The clients that put load on a cluster, and what starts and times them. */
+package io.flotilla.bench.load.clients;

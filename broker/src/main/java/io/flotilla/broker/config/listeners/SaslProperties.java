@@ -1,0 +1,240 @@
+package io.flotilla.broker.config.listeners;
+
+import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.JaasEntry;
+import io.flotilla.broker.config.read.Parsers;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.config.read.UserPasswords;
+import io.flotilla.broker.config.read.ValueType;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** The properties of SASL listeners. No client can change one while brokers run. */
+@NullMarked
+public final class SaslProperties {
+    public static final String PLAIN = "PLAIN";
+    public static final String OAUTHBEARER = "OAUTHBEARER";
+
+    /** Kafka's default, so it must parse; no listener offers it. */
+    public static final String GSSAPI = "GSSAPI";
+
+    private static final String NO_SASL_BETWEEN_BROKERS = "brokers do not use SASL among themselves.";
+
+    /** Kafka's own handlers, whose work Flotilla does. */
+    private static final List<String> KNOWN_HANDLERS = List.of(
+            "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler",
+            "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
+            "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler",
+            "org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler");
+
+    public static final Property<List<String>> MECHANISMS = Property.someOf(
+                    "sasl.enabled.mechanisms", PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER, GSSAPI)
+            .byDefault("SCRAM-SHA-256,SCRAM-SHA-512")
+            .perListener()
+            .doc("The mechanisms that a SASL listener offers. It skips GSSAPI with a warning.");
+
+    public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
+                    "sasl.jaas.config", ValueType.PASSWORD, "one JAAS entry", JaasEntry::parse)
+            .emptyIsUnset()
+            .perListener()
+            .doc(
+                    "Read as data. The options `user_NAME=\"password\"` of a PlainLoginModule are the users of PLAIN; without"
+                            + " such an entry, PLAIN checks passwords against the SCRAM users. Other options have no effect.");
+
+    public static final Property<Map<String, Secret>> INITIAL_USERS = Property.parsed(
+                    "sasl.scram.initial.users", ValueType.PASSWORD, "name=password,...", UserPasswords::ofProperty)
+            .emptyIsUnset()
+            .doc("The users that a cluster creates if it has never had any. Set it on all brokers.");
+
+    public static final Property<String> INITIAL_USERS_FILE = Property.parsed(
+                    "sasl.scram.initial.users.file", ValueType.STRING, "a file name", Parsers::directory)
+            .emptyIsUnset()
+            .doc("Like `sasl.scram.initial.users`, from a file with one `name=password` a line.");
+
+    public static final Property<Long> MAX_REAUTH_MS = Property.longInteger("connections.max.reauth.ms")
+            .range(0, Long.MAX_VALUE)
+            .acceptingFrom(Long.MIN_VALUE)
+            .byDefault("0")
+            .perListener()
+            .doc("How long a SASL session lasts until the client must re-authenticate, in milliseconds. 0: no limit but"
+                    + " the expiry of an OAuth token.");
+
+    public static final Property<Integer> FAILURE_DELAY_MS = Property.integer(
+                    "connection.failed.authentication.delay.ms")
+            .range(0, Integer.MAX_VALUE)
+            .byDefault("100")
+            .perListener()
+            .doc("How long the broker waits before it answers a failed login, in milliseconds.");
+
+    public static final Property<URI> JWKS_URL = Property.parsed(
+                    "sasl.oauthbearer.jwks.endpoint.url",
+                    ValueType.STRING,
+                    "an https, http or file URL",
+                    SaslProperties::url)
+            .emptyIsUnset()
+            .perListener()
+            .doc("Where the issuer publishes its keys. OAUTHBEARER needs it.");
+
+    public static final Property<Long> JWKS_REFRESH_MS = Property.longInteger(
+                    "sasl.oauthbearer.jwks.endpoint.refresh.ms")
+            .range(1, Long.MAX_VALUE)
+            .byDefault("3600000")
+            .perListener()
+            .doc("How often the broker fetches the keys, in milliseconds. It also does when no key verifies a token.");
+
+    public static final Property<String> ISSUER = Property.text("sasl.oauthbearer.expected.issuer")
+            .emptyIsUnset()
+            .perListener()
+            .doc("The `iss` claim that a token must have. OAUTHBEARER needs it.");
+
+    public static final Property<List<String>> AUDIENCE = Property.parsed(
+                    "sasl.oauthbearer.expected.audience",
+                    ValueType.LIST,
+                    "a comma-separated list",
+                    text -> Parsers.items(text).stream()
+                            .filter(item -> !item.isEmpty())
+                            .toList())
+            .byDefault("")
+            .perListener()
+            .doc("A token's `aud` claim must contain one of these. OAUTHBEARER needs it.");
+
+    public static final Property<List<String>> ALGORITHMS = Property.someOf(
+                    "sasl.oauthbearer.allowed.algorithms",
+                    "RS256",
+                    "RS384",
+                    "RS512",
+                    "PS256",
+                    "PS384",
+                    "PS512",
+                    "ES256",
+                    "ES384",
+                    "ES512",
+                    "EdDSA")
+            .byDefault("RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512,EdDSA")
+            .perListener()
+            .doc("The algorithms with which a token may be signed.");
+
+    public static final Property<String> USER_CLAIM = Property.text("sasl.oauthbearer.sub.claim.name")
+            .byDefault("sub")
+            .perListener()
+            .doc("The claim that holds the user name.");
+
+    public static final Property<Integer> CLOCK_SKEW_SECONDS = Property.integer("sasl.oauthbearer.clock.skew.seconds")
+            .range(0, Integer.MAX_VALUE)
+            .byDefault("30")
+            .perListener()
+            .doc("How far the issuer's clock may differ from the broker's, in seconds.");
+
+    private static final Property<String> SERVER_HANDLER = Property.parsed(
+                    "sasl.server.callback.handler.class",
+                    ValueType.CLASS,
+                    "Kafka's OAuthBearerValidatorCallbackHandler, PlainServerCallbackHandler or ScramServerCallbackHandler",
+                    SaslProperties::knownHandler)
+            .emptyIsUnset()
+            .perListener()
+            .doc("Accepted so that Kafka's files work. Flotilla makes the same checks itself and loads no class.");
+
+    private static final Property<String> TOKEN_VALIDATOR = TlsProperties.builtIn(
+                    "sasl.oauthbearer.jwt.validator.class",
+                    ValueType.CLASS,
+                    "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator",
+                    "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator")
+            .byDefault("org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator")
+            .doc(Property.NO_EFFECT + "the broker makes the same checks itself.");
+
+    public static final List<Property<?>> ALL = List.of(
+            MECHANISMS,
+            JAAS_CONFIG,
+            INITIAL_USERS,
+            INITIAL_USERS_FILE,
+            MAX_REAUTH_MS,
+            FAILURE_DELAY_MS,
+            JWKS_URL,
+            JWKS_REFRESH_MS,
+            ISSUER,
+            AUDIENCE,
+            ALGORITHMS,
+            USER_CLAIM,
+            CLOCK_SKEW_SECONDS,
+            SERVER_HANDLER,
+            TOKEN_VALIDATOR,
+            withoutEffect("sasl.mechanism.inter.broker.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
+            withoutEffect("sasl.mechanism.controller.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
+            withoutEffect("sasl.login.callback.handler.class", ValueType.CLASS, NO_SASL_BETWEEN_BROKERS),
+            withoutEffect("sasl.oauthbearer.token.endpoint.url", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
+            withoutEffect("sasl.oauthbearer.scope.claim.name", ValueType.STRING, "scopes grant no rights."));
+
+    private SaslProperties() {}
+
+    /** Returns the mechanisms with which a client can log in to a SASL listener. */
+    public static List<String> offered(ListenerSettings listener) {
+        return listener.get(MECHANISMS).stream()
+                .filter(mechanism -> !mechanism.equals(GSSAPI))
+                .toList();
+    }
+
+    /** Reports what a SASL listener for clients lacks. */
+    public static void check(ConfigDraft draft, ListenerSettings listener) {
+        List<String> mechanisms = offered(listener);
+        if (mechanisms.isEmpty()) {
+            draft.problem(
+                    listener.key(MECHANISMS),
+                    "listener " + listener.name()
+                            + " needs some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER; GSSAPI is not supported");
+        }
+        for (String mechanism : mechanisms) {
+            String key = listener.key(mechanism, JAAS_CONFIG);
+            boolean isMechanismsOwn = !key.equals(listener.key(JAAS_CONFIG));
+            if (isMechanismsOwn && !listener.get(mechanism, JAAS_CONFIG).isFor(mechanism)) {
+                draft.problem(key, "the login module is not that of " + mechanism);
+            }
+        }
+        if (mechanisms.contains(OAUTHBEARER)) {
+            for (Property<?> needed : List.of(JWKS_URL, ISSUER, AUDIENCE, ALGORITHMS)) {
+                Object value = listener.get(OAUTHBEARER, needed);
+                if (value == null || value.equals(List.of())) {
+                    draft.problem("listener " + listener.name() + " offers OAUTHBEARER, so " + needed
+                            + " must be set; Flotilla accepts only signed tokens of one issuer for a known audience");
+                }
+            }
+        }
+    }
+
+    private static Property<String> withoutEffect(String name, ValueType type, String reason) {
+        return Property.parsed(name, type, "any text", Function.<String>identity())
+                .perListener()
+                .doc(Property.NO_EFFECT + reason);
+    }
+
+    private static String knownHandler(String text) {
+        if (!KNOWN_HANDLERS.contains(text)) {
+            throw new IllegalArgumentException(
+                    "Flotilla loads no plugin classes, and ignoring this one would be unsafe;"
+                            + " remove it to use the built-in checks");
+        }
+        return text;
+    }
+
+    /** The value is described and logged, so it must hold no password. */
+    private static URI url(String text) {
+        String allowed = "must be an https, http or file URL without a user name or password";
+        try {
+            URI url = new URI(text);
+            boolean remote = ("https".equals(url.getScheme()) || "http".equals(url.getScheme()))
+                    && url.getRawAuthority() != null
+                    && !url.getRawAuthority().contains("@");
+            boolean local = "file".equals(url.getScheme()) && url.getRawAuthority() == null && !url.isOpaque();
+            if (!remote && !local) {
+                throw new IllegalArgumentException(allowed);
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(allowed, e);
+        }
+    }
+}

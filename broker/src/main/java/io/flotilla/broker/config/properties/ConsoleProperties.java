@@ -1,0 +1,47 @@
+package io.flotilla.broker.config.properties;
+
+import io.flotilla.broker.config.read.Parsers;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.wire.frame.HostPort;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The properties of the web console. The module {@code console} reads them and checks them against the listeners. */
+@NullMarked
+public final class ConsoleProperties {
+    public static final Property<HostPort> LISTENER = Property.parsed(
+                    "console.listener", ValueType.STRING, "host:port", HostPort::parse)
+            .emptyIsUnset()
+            .doc("Where browsers reach the [web console](console.md). Unset: the console is off.");
+
+    public static final Property<Boolean> READ_ONLY = Property.bool("console.read.only")
+            .byDefault("false")
+            .doc("Whether the console refuses every change, whatever rights the user has.");
+
+    public static final Property<List<String>> ALLOWED_HOSTS = Property.parsed(
+                    "console.allowed.hosts", ValueType.LIST, "host names", Parsers::items)
+            .emptyIsUnset()
+            .doc("Names under which browsers may reach the console, besides IP addresses, `localhost` and the hosts of"
+                    + " `console.listener` and `advertised.listeners`.");
+
+    public static final Property<Boolean> ALLOW_UNAUTHENTICATED = Property.bool(
+                    "console.allow.unauthenticated.remote.access")
+            .byDefault("false")
+            .doc("Whether a console without a login may listen on other addresses than loopback.");
+
+    public static final Property<String> CLIENT_LISTENER = Property.text("console.client.listener.name")
+            .emptyIsUnset()
+            .doc(
+                    "The listener through which the console reaches the cluster. Unset: one that takes passwords, if there is one.");
+
+    public static final Property<Long> SESSION_LIFETIME_MS = Property.longInteger("console.session.lifetime.ms")
+            .range(1_000, Integer.MAX_VALUE)
+            .byDefault("28800000")
+            .doc("How long a login to the console lasts, in milliseconds.");
+
+    static final List<Property<?>> ALL =
+            List.of(LISTENER, READ_ONLY, ALLOWED_HOSTS, ALLOW_UNAUTHENTICATED, CLIENT_LISTENER, SESSION_LIFETIME_MS);
+
+    private ConsoleProperties() {}
+}

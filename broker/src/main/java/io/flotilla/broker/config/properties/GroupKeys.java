@@ -1,0 +1,177 @@
+package io.flotilla.broker.config.properties;
+
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.ValueType;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The keys of a group's configuration, and the broker properties that give their defaults and bounds. */
+@NullMarked
+public final class GroupKeys {
+    private static final int INT_MAX = Integer.MAX_VALUE;
+
+    /** The keys that consumer, share and streams groups have in common. */
+    public record Timing(
+            GroupKey<Integer> sessionTimeoutMs,
+            GroupKey<Integer> heartbeatIntervalMs,
+            GroupKey<Integer> assignmentIntervalMs) {}
+
+    public static final Timing CONSUMER = timing("consumer");
+    public static final Timing SHARE = timing("share");
+    public static final Timing STREAMS = timing("streams");
+    public static final List<Timing> TIMINGS = List.of(CONSUMER, SHARE, STREAMS);
+
+    public static final GroupKey<Integer> SHARE_LOCK_DURATION_MS = bounded(
+            "share.record.lock.duration.ms",
+            new Values(1000, 15_000, 30_000, 60_000, 3_600_000),
+            "How long a share consumer holds a record before it is delivered again, in milliseconds.");
+
+    public static final GroupKey<Integer> SHARE_DELIVERY_LIMIT = bounded(
+            "share.delivery.count.limit",
+            new Values(2, 2, 5, 10, 25),
+            "How often a share group delivers a record before it gives up on it.");
+
+    public static final GroupKey<Integer> SHARE_MAX_LOCKS = bounded(
+            "share.partition.max.record.locks",
+            new Values(100, 100, 2000, 4000, 10_000),
+            "Records of one partition that a share group may have in flight.");
+
+    public static final GroupKey<ShareStart> SHARE_START =
+            plain(Property.parsed("share.auto.offset.reset", ValueType.STRING, ShareStart.ALLOWED, ShareStart::parse)
+                    .byDefault("latest")
+                    .doc("Where a share group starts in a partition that it has not read before."));
+
+    public static final GroupKey<String> SHARE_ISOLATION =
+            plain(Property.oneOf("share.isolation.level", "read_committed", "read_uncommitted")
+                    .byDefault("read_uncommitted")
+                    .doc("Whether a share group skips aborted records and waits for open transactions."));
+
+    public static final GroupKey<Boolean> SHARE_RENEW = plain(Property.bool("share.renew.acknowledge.enable")
+            .byDefault("true")
+            .doc("Whether share consumers may renew their locks."));
+
+    public static final GroupKey<String> DEAD_LETTER_TOPIC = plain(Property.parsed(
+                    "errors.deadletterqueue.topic.name", ValueType.STRING, "a topic name, or empty", text -> text)
+            .byDefault("")
+            .doc("The topic for records that a share group rejects or gives up on. Empty for none."));
+
+    public static final GroupKey<Boolean> DEAD_LETTER_COPY = plain(Property.bool(
+                    "errors.deadletterqueue.copy.record.enable")
+            .byDefault("false")
+            .doc("Whether a dead letter carries the record's key and value, or only says where the record is."));
+
+    public static final GroupKey<Integer> STREAMS_STANDBYS = standbys();
+
+    public static final GroupKey<Integer> STREAMS_INITIAL_DELAY_MS = initialDelay();
+
+    private static final List<GroupKey<?>> KEYS = Stream.<GroupKey<?>>concat(
+                    TIMINGS.stream()
+                            .flatMap(timing -> Stream.of(
+                                    timing.sessionTimeoutMs, timing.heartbeatIntervalMs, timing.assignmentIntervalMs)),
+                    Stream.of(
+                            SHARE_LOCK_DURATION_MS,
+                            SHARE_DELIVERY_LIMIT,
+                            SHARE_MAX_LOCKS,
+                            SHARE_START,
+                            SHARE_ISOLATION,
+                            SHARE_RENEW,
+                            DEAD_LETTER_TOPIC,
+                            DEAD_LETTER_COPY,
+                            STREAMS_STANDBYS,
+                            STREAMS_INITIAL_DELAY_MS))
+            .toList();
+
+    private static final SortedMap<String, GroupKey<?>> BY_NAME = byName();
+
+    private GroupKeys() {}
+
+    /** Returns all keys by name. */
+    public static SortedMap<String, GroupKey<?>> all() {
+        return BY_NAME;
+    }
+
+    /** Returns the broker properties that the keys refer to. */
+    static List<Property<?>> brokerProperties() {
+        return BY_NAME.values().stream()
+                .flatMap(key -> Stream.<Property<?>>of(key.fallback(), key.min(), key.max()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static SortedMap<String, GroupKey<?>> byName() {
+        SortedMap<String, GroupKey<?>> byName = new TreeMap<>();
+        KEYS.forEach(key -> byName.put(key.name(), key));
+        return Collections.unmodifiableSortedMap(byName);
+    }
+
+    /** The defaults of a key and its two bounds, between the lowest and highest values that any of the three may have. */
+    private record Values(int lowest, int min, int usual, int max, int highest) {
+        Property.Draft<Integer> draft(String name, int byDefault) {
+            return Property.integer(name).range(lowest, highest).byDefault(Integer.toString(byDefault));
+        }
+    }
+
+    private static Timing timing(String type) {
+        return new Timing(
+                bounded(
+                        type + ".session.timeout.ms",
+                        new Values(1, 45_000, 45_000, 60_000, INT_MAX),
+                        "A member of a %s group is removed after this long without a heartbeat, in milliseconds."
+                                .formatted(type)),
+                bounded(
+                        type + ".heartbeat.interval.ms",
+                        new Values(1, 5000, 5000, 15_000, INT_MAX),
+                        "How often the members of a %s group send a heartbeat, in milliseconds.".formatted(type)),
+                bounded(
+                        type + ".assignment.interval.ms",
+                        new Values(0, 0, 1000, 15_000, INT_MAX),
+                        "Shortest time between two assignments of a %s group, in milliseconds.".formatted(type)));
+    }
+
+    /** For {@code TYPE.NAME}, the broker has {@code group.TYPE.NAME}, {@code group.TYPE.min.NAME} and {@code group.TYPE.max.NAME}. */
+    private static GroupKey<Integer> bounded(String name, Values values, String doc) {
+        Property.Draft<Integer> fallback = values.draft("group." + name, values.usual);
+        if (name.endsWith(".assignment.interval.ms")) {
+            fallback.changeable();
+        }
+        return new GroupKey<>(
+                values.draft(name, values.usual).doc(doc),
+                fallback.doc(doc),
+                values.draft("group." + name.replaceFirst("\\.", ".min."), values.min)
+                        .doc("Lowest `" + name + "` that a group may set."),
+                values.draft("group." + name.replaceFirst("\\.", ".max."), values.max)
+                        .doc("Highest `" + name + "` that a group may set."));
+    }
+
+    private static GroupKey<Integer> standbys() {
+        String name = "streams.num.standby.replicas";
+        String doc = "Standby copies of each stateful task of a streams group.";
+        return new GroupKey<>(
+                count(name, 0, doc),
+                count("group." + name, 0, doc),
+                null,
+                count("group.streams.max.standby.replicas", 2, "Highest `" + name + "` that a group may set."));
+    }
+
+    private static GroupKey<Integer> initialDelay() {
+        String name = "streams.initial.rebalance.delay.ms";
+        String doc = "How long an empty streams group waits for more members before it assigns tasks, in milliseconds.";
+        return new GroupKey<>(count(name, 3000, doc), count("group." + name, 3000, doc), null, null);
+    }
+
+    private static Property<Integer> count(String name, int byDefault, String doc) {
+        return Property.integer(name)
+                .range(0, INT_MAX)
+                .byDefault(Integer.toString(byDefault))
+                .doc(doc);
+    }
+
+    private static <T> GroupKey<T> plain(Property<T> property) {
+        return new GroupKey<>(property, null, null, null);
+    }
+}

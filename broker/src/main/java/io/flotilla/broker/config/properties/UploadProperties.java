@@ -1,0 +1,62 @@
+package io.flotilla.broker.config.properties;
+
+import io.flotilla.broker.config.read.Property;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The properties that say what tiered storage uploads and keeps. {@link RemoteStorageProperties} has those of the store and of reads. */
+@NullMarked
+public final class UploadProperties {
+    public static final Property<Long> LOCAL_RETENTION_MS = Property.longInteger("log.local.retention.ms")
+            .range(Tiering.AS_RETENTION, Long.MAX_VALUE)
+            .byDefault("-2")
+            .changeable()
+            .doc("The default of a topic's `local.retention.ms`.");
+
+    public static final Property<Long> LOCAL_RETENTION_BYTES = Property.longInteger("log.local.retention.bytes")
+            .range(Tiering.AS_RETENTION, Long.MAX_VALUE)
+            .byDefault("-2")
+            .changeable()
+            .doc("The default of a topic's `local.retention.bytes`.");
+
+    public static final Property<Integer> OBJECT_BYTES = Property.integer("remote.storage.object.bytes")
+            .range(1_024, 1 << 30)
+            .byDefault("67108864")
+            .doc(
+                    "A leader uploads an object once this many bytes wait, or a segment has closed. An object holds at most"
+                            + " this many bytes of records, or one larger batch.");
+
+    public static final Property<Long> INTERVAL_MS = Property.longInteger("remote.storage.upload.interval.ms")
+            .range(10, 604_800_000)
+            .byDefault("60000")
+            .doc(
+                    "A leader uploads records at the latest when they have waited this many milliseconds, however few they are.");
+
+    public static final Property<Long> SWEEP_INTERVAL_MS = Property.longInteger("remote.storage.sweep.interval.ms")
+            .range(100, 604_800_000)
+            .byDefault("3600000")
+            .doc(
+                    "How often a leader lists its partition's objects and deletes those that failed uploads left, in milliseconds.");
+
+    public static final Property<Long> BACKUP_INTERVAL_MS = Property.longInteger("remote.storage.backup.interval.ms")
+            .range(10, 604_800_000)
+            .byDefault("30000")
+            .doc(
+                    "How often changed manifests and committed offsets are saved to the object store for a restore, in milliseconds.");
+
+    public static final Property<Integer> THREADS = Property.integer("remote.log.manager.copier.thread.pool.size")
+            .range(1, 1_000)
+            .byDefault("10")
+            .doc("Threads that upload and delete objects. A partition uses one at a time.");
+
+    static final List<Property<?>> ALL = List.of(
+            LOCAL_RETENTION_MS,
+            LOCAL_RETENTION_BYTES,
+            OBJECT_BYTES,
+            INTERVAL_MS,
+            SWEEP_INTERVAL_MS,
+            BACKUP_INTERVAL_MS,
+            THREADS);
+
+    private UploadProperties() {}
+}

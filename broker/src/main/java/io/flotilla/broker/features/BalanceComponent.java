@@ -1,0 +1,98 @@
+package io.flotilla.broker.features;
+
+import io.flotilla.broker.api.admin.ElectLeadersHandler;
+import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.api.balance.DescribeBalanceHandler;
+import io.flotilla.broker.api.balance.RebalanceHandler;
+import io.flotilla.broker.api.balance.SetBrokerStateHandler;
+import io.flotilla.broker.api.internal.TransferLeaderHandler;
+import io.flotilla.broker.balance.BalanceQueries;
+import io.flotilla.broker.balance.BalanceSettings;
+import io.flotilla.broker.balance.Balancer;
+import io.flotilla.broker.balance.DiskRelief;
+import io.flotilla.broker.balance.Observer;
+import io.flotilla.broker.balance.RoomQuery;
+import io.flotilla.broker.balance.RoomyTransfer;
+import io.flotilla.broker.balance.TransferQueue;
+import io.flotilla.broker.balance.UsageSurvey;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Moves replicas and leaders: for balance, maintenance and decommissions, on request, and away from full or hanging disks. */
+@NullMarked
+public final class BalanceComponent implements Component {
+    private final BrokerParts parts;
+    private final TransferLeaderHandler transfer;
+    private final MetadataLeader controller;
+    private final Balancer balancer;
+    private final BalanceQueries queries;
+    private final DiskRelief diskRelief;
+
+    public BalanceComponent(BrokerParts parts, MetadataLeader controller, BooleanSupplier stopping) {
+        this.controller = controller;
+        this.parts = parts;
+        BrokerConfig config = parts.config();
+        int nodeId = config.nodeId();
+        RoomQuery freeSpace = new RoomQuery(parts.peers(), config.get(StorageProperties.MIN_FREE_BYTES));
+        this.transfer = new TransferLeaderHandler(nodeId, parts.replicas(), parts.peers(), stopping);
+        EventLoop loop = parts.metadataLoop();
+        Observer observer = observer(parts);
+        TransferQueue transfers = new TransferQueue(
+                loop,
+                new RoomyTransfer(nodeId, parts.replicas(), parts.metadata(), freeSpace, transfer),
+                config.get(BalanceProperties.LEADER_CONCURRENT_TRANSFERS),
+                parts.metrics()
+                        .counter("flotilla_balancer_leader_transfers", "Leaderships that the balancer transferred"));
+        this.balancer = new Balancer(loop, observer, controller, parts::metadataReplica, transfers, parts.metrics());
+        this.queries = new BalanceQueries(loop, observer, controller, parts.assignments()::refreshed);
+        this.diskRelief = new DiskRelief(nodeId, parts.metadataLoop(), parts.replicas(), parts.metadata(), freeSpace);
+    }
+
+    private static Observer observer(BrokerParts parts) {
+        Clock clock = parts.environment().clock();
+        Executor blocking = parts.environment().scheduler().blocking();
+        DescribeLogDirsRequest everything =
+                DescribeLogDirsRequest.builder().topics(null).build();
+        UsageSurvey survey =
+                new UsageSurvey(parts.metadataLoop(), clock, blocking, parts.view(), broker -> parts.controller()
+                        .askBroker(broker, ApiKey.DESCRIBE_LOG_DIRS, everything));
+        return new Observer(
+                parts.view(), image -> BalanceSettings.of(parts.layers(image), image), survey, clock, blocking);
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(
+                new ElectLeadersHandler(parts.view(), transfer),
+                transfer,
+                new SetBrokerStateHandler(controller),
+                new DescribeBalanceHandler(queries),
+                new RebalanceHandler(queries));
+    }
+
+    @Override
+    public void start() {
+        balancer.start();
+        diskRelief.start();
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        balancer.stop();
+        diskRelief.stop();
+        return CompletableFuture.completedFuture(null);
+    }
+}

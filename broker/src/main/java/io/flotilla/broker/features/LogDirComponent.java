@@ -1,0 +1,87 @@
+package io.flotilla.broker.features;
+
+import io.flotilla.broker.api.admin.AlterReplicaLogDirsHandler;
+import io.flotilla.broker.api.admin.DescribeLogDirsHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.lifecycle.LogDirectories;
+import io.flotilla.broker.logdir.ReplicaMoves;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.log.dir.LogDirectory;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.NullMarked;
+
+/** Log directories: their free space and health, and moves of replicas between them. */
+@NullMarked
+public final class LogDirComponent implements Component {
+    private static final long UPKEEP_INTERVAL_MS = 1_000;
+
+    private final BrokerParts parts;
+    private final LogDirectories directories;
+    private final Executor blocking;
+    private final ReplicaMoves moves;
+    private final PeriodicTask upkeep;
+
+    public LogDirComponent(BrokerParts parts) {
+        this.parts = parts;
+        this.directories = parts.directories();
+        this.blocking = parts.environment().scheduler().blocking();
+        this.moves = new ReplicaMoves(
+                parts.replicas(),
+                parts.metadataLoop(),
+                blocking,
+                parts.environment().clock(),
+                () -> parts.layers(parts.metadata().image()).value(BalanceProperties.ALTER_LOG_DIRS_RATE));
+        this.upkeep = PeriodicTask.every(parts.metadataLoop(), UPKEEP_INTERVAL_MS, this::upkeep);
+        Metrics metrics = parts.metrics();
+        metrics.gauge("flotilla_log_directories_failed", "Log directories that take no more writes")
+                .follow(directories::failed);
+        metrics.gauge(
+                        "flotilla_log_directories_short_of_space",
+                        "Log directories that refuse records for lack of free space")
+                .follow(() -> directories
+                        .working()
+                        .filter(LogDirectory::isShortOfSpace)
+                        .count());
+        metrics.gauge("flotilla_log_directories_hanging", "Log directories in which no write has completed for 10 s")
+                .follow(() ->
+                        directories.working().filter(LogDirectory::isHanging).count());
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(
+                new DescribeLogDirsHandler(new BrokerLogDirs(parts.replicas(), moves, blocking), parts.metadata()),
+                new AlterReplicaLogDirsHandler(parts.metadata(), directories, moves));
+    }
+
+    @Override
+    public void start() {
+        upkeep.start(0);
+    }
+
+    private void upkeep() {
+        directories.markCommitted();
+        directories.watch();
+        long minFreeBytes = parts.config().get(StorageProperties.MIN_FREE_BYTES);
+        int formatVersion = parts.metadata().image().features().formatVersion();
+        directories.startUpkeep(minFreeBytes, formatVersion);
+    }
+
+    @Override
+    public void metadataLoaded() {
+        moves.resume(parts.metadataReplica().directory());
+    }
+
+    /** Upkeep continues meanwhile: it retries the writes that a full disk has stalled. */
+    @Override
+    public CompletableFuture<Void> stop() {
+        return moves.close().whenComplete((closed, failure) -> upkeep.stop());
+    }
+}

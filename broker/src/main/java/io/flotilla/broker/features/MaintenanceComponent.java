@@ -1,0 +1,75 @@
+package io.flotilla.broker.features;
+
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.CleanerProperties;
+import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.maintenance.Cleaner;
+import io.flotilla.broker.maintenance.Scrubber;
+import io.flotilla.broker.metrics.Metrics;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** Background work on stored logs: retention, compaction and scrubbing. */
+@NullMarked
+public final class MaintenanceComponent implements Component {
+    private final BrokerConfig config;
+    private final PeriodicTask retention;
+    private final Scrubber scrubber;
+    private final Cleaner cleaner;
+
+    public MaintenanceComponent(BrokerParts parts) {
+        this.config = parts.config();
+        Environment environment = parts.environment();
+        EventLoop loop = parts.metadataLoop();
+        Replicas replicas = parts.replicas();
+        Metrics metrics = parts.metrics();
+        this.retention =
+                PeriodicTask.every(loop, config.get(LogProperties.LOG_RETENTION_CHECK_MS), replicas::enforceRetention);
+        this.scrubber = new Scrubber(
+                loop,
+                environment.scheduler(),
+                environment.clock(),
+                replicas,
+                parts.copies(),
+                config.get(StorageProperties.SCRUB_INTERVAL_MS),
+                config.get(StorageProperties.SCRUB_BYTES_PER_SECOND),
+                metrics.scrubbedBytes,
+                metrics.replicaDifferences);
+        this.cleaner = new Cleaner(
+                loop,
+                environment.scheduler().blocking(),
+                environment.clock(),
+                replicas,
+                parts.copies(),
+                new Cleaner.Settings(
+                        config.get(CleanerProperties.THREADS),
+                        config.get(CleanerProperties.BACKOFF_MS),
+                        config.get(CleanerProperties.IO_BYTES_PER_SECOND),
+                        config.keyMapBytes()),
+                metrics);
+    }
+
+    @Override
+    public void start() {
+        retention.start();
+        scrubber.start();
+        if (config.get(CleanerProperties.ENABLE)) {
+            cleaner.start();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        retention.stop();
+        scrubber.stop();
+        cleaner.stop();
+        return CompletableFuture.completedFuture(null);
+    }
+}

@@ -1,0 +1,168 @@
+package io.flotilla.broker.features;
+
+import io.flotilla.broker.api.group.FindCoordinatorHandler;
+import io.flotilla.broker.api.txn.AddOffsetsToTxnHandler;
+import io.flotilla.broker.api.txn.AddPartitionsToTxnHandler;
+import io.flotilla.broker.api.txn.DescribeTransactionsHandler;
+import io.flotilla.broker.api.txn.EndTxnHandler;
+import io.flotilla.broker.api.txn.InitProducerIdHandler;
+import io.flotilla.broker.api.txn.ListTransactionsHandler;
+import io.flotilla.broker.api.txn.TransactionOutcomesHandler;
+import io.flotilla.broker.api.txn.TxnOffsetCommitHandler;
+import io.flotilla.broker.api.txn.WriteTxnMarkersHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.GroupProperties;
+import io.flotilla.broker.controller.client.InternalTopics;
+import io.flotilla.broker.controller.client.ProducerIds;
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.coordinator.topic.BrokerChannel;
+import io.flotilla.broker.coordinator.topic.FeatureGate;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.InternalTopic;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.UpToDateHandler;
+import io.flotilla.broker.txn.MarkerSender;
+import io.flotilla.broker.txn.TransactionCoordinators;
+import io.flotilla.broker.txn.TransactionServices;
+import io.flotilla.broker.txn.TransactionSettings;
+import io.flotilla.broker.txn.TransactionVerifier;
+import io.flotilla.broker.txn.partition.HangingTransactions;
+import io.flotilla.broker.txn.partition.MarkerWriter;
+import io.flotilla.broker.txn.partition.VerifiedAppends;
+import io.flotilla.log.model.LogId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** Producer ids and transactions: the coordinators on {@code __transaction_state}, and the part of partition leaders. */
+@NullMarked
+public final class TransactionComponent implements Component {
+    private final BrokerParts parts;
+    private final GroupComponent groups;
+    private final InternalTopics internalTopics;
+    private final ProducerIds producerIds;
+    private final FeatureGate gate;
+    private final TransactionCoordinators coordinators;
+    private final TransactionVerifier verifier;
+    private final VerifiedAppends appends;
+    private final MarkerWriter markers;
+    private final PeriodicTask hangingCheck;
+
+    public TransactionComponent(BrokerParts parts, GroupComponent groups) {
+        Clock clock = parts.environment().clock();
+        EventLoop loop = parts.metadataLoop();
+        int nodeId = parts.config().nodeId();
+        BrokerChannel channel = parts.controller()::askBroker;
+        TransactionSettings settings = TransactionSettings.of(parts.config());
+        this.parts = parts;
+        this.groups = groups;
+        this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
+        this.producerIds = new ProducerIds(loop, nodeId, parts.controller());
+        // A broker of format version 1 cannot read what transactions write.
+        this.gate = parts.gate(Feature.FORMAT, 2);
+        TransactionServices services = new TransactionServices(
+                settings,
+                parts.rules().transactions(),
+                clock,
+                producerIds::next,
+                new MarkerSender(
+                        loop, clock, parts.metadata(), parts.leaders(), parts.assignments()::refreshed, channel),
+                parts.metrics()
+                        .counter(
+                                "flotilla_transactions_committed",
+                                "Transactions that this broker committed as coordinator"),
+                parts.metrics()
+                        .counter(
+                                "flotilla_transactions_aborted",
+                                "Transactions that this broker aborted as coordinator"));
+        this.coordinators = new TransactionCoordinators(
+                services, gate, parts.metadata(), parts.leaders(), parts.shards(), this::createTopic);
+        this.verifier = new TransactionVerifier(loop, coordinators, channel);
+        this.appends = new VerifiedAppends(verifier);
+        this.markers = new MarkerWriter(parts.metadata(), parts.replicas(), groups.coordinators(), clock);
+        HangingTransactions hanging = new HangingTransactions(
+                parts.view(),
+                parts.replicas(),
+                coordinators,
+                channel,
+                markers,
+                clock,
+                parts.metrics()
+                        .counter(
+                                "flotilla_transactions_hanging_ended",
+                                "Hanging transactions that this broker ended as partition leader"));
+        long intervalMs = settings.timeoutCheckIntervalMs();
+        this.hangingCheck = PeriodicTask.everyAsync(
+                loop,
+                intervalMs,
+                () -> gate.isOpen() ? hanging.check(intervalMs) : CompletableFuture.completedFuture(null));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.
+    private void createTopic() {
+        internalTopics.ensure(TransactionCoordinators.TOPIC);
+    }
+
+    public VerifiedAppends appends() {
+        return appends;
+    }
+
+    @Override
+    public List<InternalTopic> internalTopics() {
+        return List.of(TransactionCoordinators.topic(parts.config()));
+    }
+
+    @Override
+    public List<ReplicaListener> replicaListeners(LogId log) {
+        return log.topic().equals(TransactionCoordinators.TOPIC)
+                ? List.of(coordinators.replicaOpened(new PartitionId(log.topicId(), log.partition())))
+                : List.of();
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        AddPartitionsToTxnHandler addPartitions = new AddPartitionsToTxnHandler(coordinators, parts.metadata());
+        TxnOffsetCommitHandler commitOffsets =
+                new TxnOffsetCommitHandler(groups.coordinators(), verifier, parts.metadata(), groups::caughtUp);
+        return List.of(
+                new FindCoordinatorHandler(groups.coordinators(), coordinators),
+                new InitProducerIdHandler(producerIds, coordinators),
+                new UpToDateHandler<>(
+                        addPartitions,
+                        parts.assignments()::refreshed,
+                        addPartitions::namesUnknownPartition,
+                        addPartitions::tellsProducerOfUnknownPartition),
+                new AddOffsetsToTxnHandler(
+                        coordinators, groups.coordinators(), parts.config().get(GroupProperties.OFFSETS_PARTITIONS)),
+                new UpToDateHandler<>(
+                        commitOffsets,
+                        parts.assignments()::refreshed,
+                        commitOffsets::namesNoKnownPartition,
+                        commitOffsets::namesNoKnownPartition),
+                new EndTxnHandler(coordinators),
+                new WriteTxnMarkersHandler(gate, markers),
+                new DescribeTransactionsHandler(coordinators),
+                new ListTransactionsHandler(
+                        coordinators,
+                        parts.environment().clock(),
+                        parts.environment().scheduler().pool("patterns", 1)),
+                new TransactionOutcomesHandler(coordinators));
+    }
+
+    @Override
+    public void start() {
+        coordinators.start();
+        hangingCheck.start();
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        hangingCheck.stop();
+        return CompletableFuture.completedFuture(null);
+    }
+}

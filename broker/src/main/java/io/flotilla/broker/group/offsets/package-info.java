@@ -1,0 +1,2 @@
+/** Committed offsets, and those that wait for the end of a transaction. */
+package io.flotilla.broker.group.offsets;

@@ -1,0 +1,143 @@
+package io.flotilla.broker.metadata.leaders;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.raft.quorum.NodeSet;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What brokers have announced of partitions: leaders, their in-sync replicas, and offline replicas. Announcements of different brokers
+ * may come late and in any order, so the highest term counts; those of one broker arrive in order. A leader stays here when its broker
+ * dies: {@link Liveness} tells that, and the next leader's announcement replaces it. Thread-safe.
+ */
+public final class Leaders implements LeaderTable {
+    private final ConcurrentHashMap<PartitionId, Leadership> leaders = new ConcurrentHashMap<>();
+    /** Only partitions that have offline replicas. */
+    private final ConcurrentHashMap<PartitionId, NodeSet> offline = new ConcurrentHashMap<>();
+    /** Topics of partitions that were new here, until somebody finds them in the metadata. */
+    private final Set<UUID> newTopics = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong announcements = new AtomicLong();
+
+    /**
+     * The newest known term of a partition.
+     *
+     * @param inSync as the leader reported it: empty once it has resigned, null if it reports none (format version 1)
+     */
+    public record Leadership(Leader leader, NodeSet inSync) {
+        /** True if the leader has resigned or restarted. */
+        public boolean isOver() {
+            return inSync != null && inSync.isEmpty();
+        }
+    }
+
+    @Override
+    public Leader leader(PartitionId partition) {
+        Leadership known = leaders.get(partition);
+        return known == null || known.isOver() ? null : known.leader();
+    }
+
+    /** The newest known term of a partition, also if its leader has resigned; null when none is known. */
+    public Leadership leadership(PartitionId partition) {
+        return leaders.get(partition);
+    }
+
+    /** The brokers that have reported their replica of a partition as offline. */
+    public NodeSet offline(PartitionId partition) {
+        return offline.getOrDefault(partition, NodeSet.EMPTY);
+    }
+
+    /**
+     * Notes a leader whose in-sync replicas are unknown.
+     *
+     * @return true when it was news: a partition not known before, or a higher term
+     */
+    public boolean set(PartitionId partition, int brokerId, int term) {
+        return merge(partition, new Leadership(new Leader(brokerId, term), null));
+    }
+
+    /** Notes a leader with its in-sync replicas, which replace those that it reported earlier. */
+    public void set(PartitionId partition, int brokerId, int term, NodeSet inSync) {
+        merge(partition, new Leadership(new Leader(brokerId, term), inSync));
+    }
+
+    private boolean merge(PartitionId partition, Leadership announced) {
+        if (!leaders.containsKey(partition) && !partition.equals(PartitionId.METADATA)) {
+            newTopics.add(partition.topicId());
+        }
+        boolean isNews = leaders.merge(partition, announced, Leaders::newer) == announced;
+        announcements.incrementAndGet();
+        return isNews;
+    }
+
+    private static Leadership newer(Leadership old, Leadership fresh) {
+        boolean isUpdate = fresh.inSync() != null && fresh.leader().equals(old.leader());
+        return isUpdate || fresh.leader().term() > old.leader().term() ? fresh : old;
+    }
+
+    /** Notes that a broker does not lead a partition. */
+    public void resign(PartitionId partition, int brokerId) {
+        leaders.computeIfPresent(
+                partition,
+                (id, known) ->
+                        known.leader().brokerId() == brokerId ? new Leadership(known.leader(), NodeSet.EMPTY) : known);
+        announcements.incrementAndGet();
+    }
+
+    /** Notes whether a broker's replica of a partition is offline. */
+    public void setOffline(PartitionId partition, int brokerId, boolean isOffline) {
+        offline.compute(partition, (id, known) -> {
+            NodeSet before = known == null ? NodeSet.EMPTY : known;
+            NodeSet now = isOffline ? before.with(brokerId) : before.without(brokerId);
+            return now.isEmpty() ? null : now;
+        });
+        announcements.incrementAndGet();
+    }
+
+    /** Counts the announcements that have taken effect. While it stays the same, so does what is known of existing partitions. */
+    public long announcements() {
+        return announcements.get();
+    }
+
+    /** Withdraws everything that a broker announced of other partitions than these. */
+    public void retainOnly(int brokerId, Set<PartitionId> partitions) {
+        for (PartitionId partition : leaders.keySet()) {
+            if (!partitions.contains(partition)) {
+                resign(partition, brokerId);
+            }
+        }
+        for (PartitionId partition : offline.keySet()) {
+            if (!partitions.contains(partition)) {
+                setOffline(partition, brokerId, false);
+            }
+        }
+    }
+
+    /**
+     * Forgets the partitions of deleted topics if there are more than there were: also those deleted before, of which an
+     * announcement came late. What metadata does not know stays: an announcement may be faster than the metadata that makes the
+     * topic.
+     */
+    public void forgetDeleted(MetadataImage before, MetadataImage after) {
+        if (before.lastDeletion() < after.lastDeletion()) {
+            leaders.keySet().removeIf(partition -> after.isDeleted(partition.topicId()));
+            offline.keySet().removeIf(partition -> after.isDeleted(partition.topicId()));
+            newTopics.removeIf(after::isDeleted);
+        }
+    }
+
+    /**
+     * Whether there are leaders of topics that an image of the metadata does not know: it is not the newest. To be asked with the newest
+     * one here.
+     */
+    public boolean areAheadOf(MetadataImage image) {
+        if (newTopics.isEmpty()) {
+            return false;
+        }
+        newTopics.removeIf(topic -> image.topic(topic) != null || image.isDeleted(topic));
+        return !newTopics.isEmpty();
+    }
+}

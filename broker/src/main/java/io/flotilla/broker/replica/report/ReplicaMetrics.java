@@ -1,0 +1,40 @@
+package io.flotilla.broker.replica.report;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metrics.Counter;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.metrics.Timing;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** What all replicas of a broker count together. Thread-safe. */
+@NullMarked
+public final class ReplicaMetrics {
+    public final Timing commits;
+    public final Counter elections;
+
+    /** Outlives the replicas, so that a topic's counters do not fall when a partition moves away. */
+    private final Map<UUID, TopicTraffic> topics = new ConcurrentHashMap<>();
+
+    public ReplicaMetrics(Metrics metrics) {
+        this.commits = metrics.commits;
+        this.elections = metrics.counter("flotilla_elections_won", "Elections that replicas on this broker won");
+    }
+
+    public TopicTraffic traffic(UUID topicId) {
+        return topics.computeIfAbsent(topicId, id -> new TopicTraffic());
+    }
+
+    /** Adds up one counter of all topics. */
+    public long sum(ToLongFunction<TopicTraffic> counter) {
+        return topics.values().stream().mapToLong(counter).sum();
+    }
+
+    /** Drops the counters of deleted topics. */
+    public void forgetDeleted(MetadataImage image) {
+        topics.keySet().removeIf(image::isDeleted);
+    }
+}

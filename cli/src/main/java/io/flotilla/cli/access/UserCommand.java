@@ -1,0 +1,155 @@
+package io.flotilla.cli.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.cli.local.Credentials;
+import io.flotilla.cli.local.PropertyFiles;
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.output.Json;
+import io.flotilla.cli.output.Listing;
+import io.flotilla.client.admin.Users;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.sasl.ScramMechanism;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla user}. */
+@NullMarked
+@Command(name = "user", description = "List, create and delete SCRAM users.", synopsisSubcommandLabel = "COMMAND")
+public final class UserCommand implements Runnable {
+    private final InputStream in;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    public UserCommand(InputStream in) {
+        this.in = in;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Say what to do: list, create or delete.");
+    }
+
+    @Command(name = "list", description = "List the users and their mechanisms.")
+    void list(@Mixin BootstrapOption cluster, @Option(names = "--json", description = Json.HELP) boolean json) {
+        try (KafkaClient client = cluster.connect()) {
+            Listing listing = new Listing("user", "mechanisms");
+            new Users(client)
+                    .list()
+                    .forEach((name, mechanisms) -> listing.row(
+                            name,
+                            mechanisms.stream()
+                                    .map(ScramMechanism::mechanismName)
+                                    .toList()));
+            listing.print(spec.commandLine().getOut(), json);
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Create a user for SCRAM-SHA-256 and SCRAM-SHA-512.",
+                "The password comes from --password-file, else it is generated if you give --out, else it is the first line of"
+                        + " the standard input. A terminal does not show it."
+            })
+    void create(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "USER", description = "The user's name.") String name,
+            @Option(names = "--password-file", paramLabel = "FILE", description = "Its first line is the password.")
+                    @Nullable
+                    Path passwordFile,
+            @Option(
+                            names = "--out",
+                            paramLabel = "FILE",
+                            description = "Write the user's client properties to this file, readable only by you.")
+                    @Nullable
+                    Path out,
+            @Option(names = "--replace", description = "Change the password if the user exists; overwrite --out.")
+                    boolean replace)
+            throws IOException {
+        if (out != null) {
+            checkWritable(out, replace);
+        }
+        String password = out != null && passwordFile == null ? Credentials.randomSecret() : password(passwordFile);
+        Map<String, String> properties = out == null ? Map.of() : cluster.propertiesFor(name, password);
+        try (KafkaClient client = cluster.connect()) {
+            Users users = new Users(client);
+            boolean exists = users.list().containsKey(name);
+            if (exists && !replace) {
+                throw new CommandException("user " + name + " exists; to change the password, add --replace");
+            }
+            users.setPassword(name, password);
+            spec.commandLine().getOut().println((exists ? "Changed the password of user " : "Created user ") + name);
+        }
+        if (out != null) {
+            PropertyFiles.writePrivate(out, PropertyFiles.ofClient(properties));
+            spec.commandLine().getOut().println("Wrote the user's client properties to " + out);
+        }
+    }
+
+    @Command(name = "delete", description = "Delete a user. The user's ACLs, quotas and open connections remain.")
+    void delete(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "USER", description = "The user's name.") String name) {
+        try (KafkaClient client = cluster.connect()) {
+            if (!new Users(client).delete(name)) {
+                throw new CommandException("there is no user " + name + "; `flotilla user list` shows all users");
+            }
+            spec.commandLine().getOut().println("Deleted user " + name);
+        }
+    }
+
+    /** Runs before the user is created, because a generated password exists nowhere but in this file. */
+    private void checkWritable(Path out, boolean replace) {
+        Path directory = out.toAbsolutePath().getParent();
+        if (directory == null || !Files.isWritable(directory) || (Files.exists(out) && !Files.isRegularFile(out))) {
+            throw usage("--out: cannot write a file at " + out);
+        }
+        if (Files.exists(out) && !replace) {
+            throw usage("--out: " + out + " exists; choose another file, or add --replace");
+        }
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // null without a terminal on Java 17
+    private String password(@Nullable Path file) throws IOException {
+        Console console = System.console();
+        String password;
+        if (file != null) {
+            try (BufferedReader reader = Files.newBufferedReader(file)) {
+                password = reader.readLine();
+            }
+        } else if (console != null) {
+            char[] typed = console.readPassword("Password: ");
+            password = typed == null ? null : new String(typed);
+        } else {
+            password = new BufferedReader(new InputStreamReader(in, UTF_8)).readLine();
+        }
+        if (password == null || password.isEmpty()) {
+            throw usage("The password is empty. Give it on the standard input or with --password-file, or let --out"
+                    + " generate one.");
+        }
+        return password;
+    }
+
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine().getSubcommands().get("create"), message);
+    }
+}

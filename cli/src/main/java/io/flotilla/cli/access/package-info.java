@@ -1,0 +1,2 @@
+/** The commands for users, ACLs and quotas. */
+package io.flotilla.cli.access;

@@ -1,0 +1,188 @@
+package io.flotilla.cli.cluster;
+
+import io.flotilla.cli.local.LocalBroker;
+import io.flotilla.cli.local.LocalCluster;
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Json;
+import io.flotilla.cli.output.Listing;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.connection.KafkaClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla cluster}: commands for a whole cluster, and for the processes of one on this machine. */
+@Command(
+        name = "cluster",
+        description = "Check, configure and rebalance a cluster; run one on this machine, for development and tests.",
+        subcommands = {
+            ClusterStartCommand.class,
+            HealthCommand.class,
+            RebalanceCommand.class,
+            ClusterConfigCommand.class
+        },
+        synopsisSubcommandLabel = "COMMAND")
+public final class ClusterCommand implements Runnable {
+    private static final long STOP_TIMEOUT_MS = 30_000;
+    private static final long REQUEST_TIMEOUT_MS = 15_000;
+    private static final String READY = "ready";
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            scope = ScopeType.INHERIT,
+            description = "The directory of a cluster on this machine (default: data/cluster beside bin/, or"
+                    + " ~/.local/state/flotilla/cluster if that is read-only; --bootstrap where a command has it).")
+    private Path dir;
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "Say what to do: start, stop, status, pids, health, rebalance or config.");
+    }
+
+    @Command(
+            name = "stop",
+            description = "Stop the cluster's brokers cleanly; kill those that take longer than 30 s. Data is kept.")
+    int stop() throws IOException, InterruptedException {
+        LocalCluster cluster = LocalMembers.open(dir());
+        List<LocalBroker> running = cluster.running();
+        if (running.isEmpty()) {
+            out().println("No broker runs in " + cluster.dir());
+            return 0;
+        }
+        cluster.stop(STOP_TIMEOUT_MS, broker -> spec.commandLine()
+                .getErr()
+                .println("flotilla: broker " + broker.id() + " did not stop in " + STOP_TIMEOUT_MS / 1000
+                        + " s and was killed; see " + broker.log()));
+        out().println("Stopped " + running.size() + " of " + count(cluster));
+        return 0;
+    }
+
+    @Command(
+            name = "status",
+            description = "Show the cluster's brokers.",
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {"0:every broker is ready", "1:at least one is not, or there is no cluster"})
+    int status(@Option(names = "--json", description = Json.HELP) boolean json) throws IOException {
+        LocalCluster cluster = LocalMembers.open(dir());
+        if (cluster.brokers().isEmpty()) {
+            out().println(json ? "[]" : "No cluster in " + cluster.dir() + "; make one with: flotilla cluster start");
+            return 1;
+        }
+        Listing listing = new Listing("broker", "pid", "address", "state", "uptime");
+        boolean allReady = true;
+        for (LocalBroker broker : cluster.brokers()) {
+            Optional<ProcessHandle> process = broker.process();
+            boolean valid = broker.problems().isEmpty();
+            String state = !valid ? "misconfigured" : process.isEmpty() ? "down" : broker.ready() ? READY : "not ready";
+            allReady &= state.equals(READY);
+            listing.row(
+                    broker.id(),
+                    process.map(ProcessHandle::pid).orElse(null),
+                    valid ? broker.address() : null,
+                    state,
+                    process.flatMap(handle -> handle.info().startInstant())
+                            .map(ClusterCommand::uptime)
+                            .orElse(null));
+        }
+        cluster.decommissioned().forEach(broker -> listing.row(broker.id(), null, null, "decommissioned", null));
+        listing.print(out(), json);
+        cluster.brokers().stream()
+                .flatMap(broker -> broker.problems().stream())
+                .forEach(problem -> spec.commandLine().getErr().println("flotilla: " + problem));
+        return allReady ? 0 : 1;
+    }
+
+    @Command(
+            name = "pids",
+            description = "Print the process ids, comma-separated, in the order of the brokers.",
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {"0:every broker has a process", "1:at least one has not, or there is no cluster"})
+    int pids() throws IOException {
+        LocalCluster cluster = LocalMembers.open(dir());
+        List<LocalBroker> running = cluster.running();
+        if (running.isEmpty()) {
+            return 1;
+        }
+        out().println(running.stream()
+                .flatMap(broker -> broker.process().stream())
+                .map(process -> Long.toString(process.pid()))
+                .collect(Collectors.joining(",")));
+        return running.size() == cluster.brokers().size() ? 0 : 1;
+    }
+
+    /** Connects to the cluster in {@code --dir} if that was given, and otherwise as any command does. */
+    KafkaClient connect(BootstrapOption option, CommandSpec command) {
+        if (dir == null) {
+            return option.connect();
+        }
+        Usage usage = new Usage(command);
+        usage.require(
+                usage.given("--bootstrap", "--command-config") == 0,
+                "--dir goes with neither --bootstrap nor --command-config.");
+        LocalCluster cluster = LocalCluster.open(dir);
+        if (cluster.brokers().isEmpty()) {
+            throw new CommandException("there is no cluster in " + cluster.dir());
+        }
+        return LocalMembers.connect(cluster, REQUEST_TIMEOUT_MS);
+    }
+
+    /** The option as the user gave it, with a leading blank; empty if not given. */
+    String dirOption() {
+        return dir == null ? "" : " --dir " + dir;
+    }
+
+    static String count(LocalCluster cluster) {
+        return Amounts.count(cluster.brokers().size(), "broker");
+    }
+
+    private static String uptime(Instant start) {
+        Duration uptime = Duration.between(start, Instant.now());
+        return "%dh %02dm %02ds".formatted(uptime.toHours(), uptime.toMinutesPart(), uptime.toSecondsPart());
+    }
+
+    Path dir() {
+        return dir != null ? dir : defaultDir();
+    }
+
+    /** Beside bin/ if a cluster is there or this user can create one; otherwise in the user's state directory. */
+    private static Path defaultDir() {
+        Path data = home().resolve("data");
+        Path cluster = data.resolve("cluster");
+        if (Files.exists(cluster) || Files.isWritable(Files.exists(data) ? data : home())) {
+            return cluster;
+        }
+        String state = System.getenv().getOrDefault("XDG_STATE_HOME", "");
+        String userHome = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        return (state.isEmpty() ? Path.of(userHome, ".local", "state") : Path.of(state))
+                .resolve("flotilla")
+                .resolve("cluster");
+    }
+
+    /** The directory above bin/, as the script tells it. */
+    static Path home() {
+        return Path.of(System.getProperty("flotilla.home", "")).toAbsolutePath();
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

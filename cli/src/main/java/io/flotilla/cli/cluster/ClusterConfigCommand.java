@@ -1,0 +1,146 @@
+package io.flotilla.cli.cluster;
+
+import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Json;
+import io.flotilla.cli.output.Table;
+import io.flotilla.client.admin.BrokerConfigs;
+import io.flotilla.client.admin.BrokerConfigs.Setting;
+import io.flotilla.client.admin.Configs;
+import io.flotilla.client.connection.KafkaClient;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla cluster config}: the properties of running brokers. */
+@NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+@Command(
+        name = "config",
+        description = "Show and change the properties of running brokers.",
+        synopsisSubcommandLabel = "COMMAND")
+final class ClusterConfigCommand implements Runnable {
+    private static final String ONE_BROKER = "Change only this broker's own value, which wins over the cluster's.";
+
+    @Spec
+    private CommandSpec spec;
+
+    @ParentCommand
+    private ClusterCommand parent;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Say what to do: get, set or unset.");
+    }
+
+    @Command(
+            name = "get",
+            description =
+                    "Show a broker's effective properties and where they come from. Without names: those that are set.")
+    void get(
+            @Mixin BootstrapOption cluster,
+            @Parameters(arity = "0..*", paramLabel = "NAME", description = "The properties.") @Nullable
+                    List<String> names,
+            @Option(
+                            names = "--broker",
+                            paramLabel = "ID",
+                            description = "The broker (default: the lowest id that is up).")
+                    @Nullable
+                    Integer broker,
+            @Option(names = "--all", description = "Show defaults too.") boolean all,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
+        List<Setting> settings;
+        try (KafkaClient client = parent.connect(cluster, subcommand("get"))) {
+            BrokerConfigs configs = new BrokerConfigs(client);
+            settings = configs.describe(broker == null ? configs.brokers().get(0) : broker);
+        }
+        List<Setting> shown = names == null
+                ? settings.stream()
+                        .filter(setting -> all || setting.source() != BrokerConfigs.Source.DEFAULT)
+                        .toList()
+                : names.stream().map(name -> find(settings, name)).toList();
+        if (json) {
+            out().println(Json.of(
+                    shown.stream().map(ClusterConfigCommand::fields).toList()));
+            return;
+        }
+        Table table = new Table("NAME", "SOURCE", "CHANGEABLE", "VALUE");
+        shown.forEach(setting -> table.row(
+                setting.name(),
+                Json.name(setting.source()),
+                setting.changeable() ? "yes" : "no",
+                setting.secret() ? "[hidden]" : Objects.requireNonNullElse(setting.value(), "-")));
+        table.print(out());
+    }
+
+    private Setting find(List<Setting> settings, String name) {
+        return settings.stream()
+                .filter(setting -> setting.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> {
+                    String nearest = BrokerSettings.nearest(name);
+                    return new ParameterException(
+                            subcommand("get").commandLine(),
+                            "There is no property " + name
+                                    + (nearest == null ? "; --all lists them." : "; did you mean " + nearest + "?"));
+                });
+    }
+
+    private static Map<String, Object> fields(Setting setting) {
+        return Json.object(
+                "name", setting.name(),
+                "value", setting.value(),
+                "source", Json.name(setting.source()),
+                "changeable", setting.changeable(),
+                "secret", setting.secret());
+    }
+
+    @Command(
+            name = "set",
+            description = "Change properties on all brokers, without a restart. All of them change, or none.")
+    void set(
+            @Mixin BootstrapOption cluster,
+            @Parameters(arity = "1..*", paramLabel = "NAME=VALUE", description = "The new values.")
+                    Map<String, String> values,
+            @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker) {
+        try (KafkaClient client = parent.connect(cluster, subcommand("set"))) {
+            new BrokerConfigs(client).alter(broker, new Configs.Change(values, List.of()));
+        }
+        out().println("Set " + String.join(", ", values.keySet()) + " for " + scope(broker));
+    }
+
+    @Command(name = "unset", description = "Undo `set`: the properties file or the default applies again.")
+    void unset(
+            @Mixin BootstrapOption cluster,
+            @Parameters(arity = "1..*", paramLabel = "NAME", description = "The properties.") List<String> names,
+            @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker) {
+        try (KafkaClient client = parent.connect(cluster, subcommand("unset"))) {
+            new BrokerConfigs(client).alter(broker, new Configs.Change(Map.of(), names));
+        }
+        out().println("Unset " + String.join(", ", names) + " for " + scope(broker));
+    }
+
+    private static String scope(@Nullable Integer broker) {
+        return broker == null ? "all brokers" : "broker " + broker;
+    }
+
+    private CommandSpec subcommand(String name) {
+        return Usage.of(spec, name).command();
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

@@ -1,0 +1,143 @@
+package io.flotilla.cli.group;
+
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.SettingOptions;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Json;
+import io.flotilla.cli.output.Listing;
+import io.flotilla.client.admin.Configs;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.BlockedQueue;
+import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupType;
+import io.flotilla.client.groups.Groups;
+import java.io.PrintWriter;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla group}. */
+@NullMarked
+@Command(
+        name = "group",
+        description = "List, describe, configure, seek and delete consumer, share and streams groups.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = GroupSeekCommand.class)
+public final class GroupCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Say what to do: list, describe, alter, seek or delete.");
+    }
+
+    @Command(name = "list", description = "List the groups.")
+    void list(
+            @Mixin BootstrapOption cluster,
+            @Option(names = "--type", paramLabel = "TYPE", description = "Only one of ${COMPLETION-CANDIDATES}.")
+                    @Nullable
+                    GroupType type,
+            @Option(names = "--lag", description = "Add each group's number of members and its total lag.") boolean lag,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
+        try (KafkaClient client = cluster.connect()) {
+            Groups groups = new Groups(client);
+            Listing listing = lag ? withLag(groups.describeAll(), type) : plain(groups.list(), type);
+            listing.print(out(), json);
+        }
+    }
+
+    private static Listing plain(List<Groups.Listed> groups, @Nullable GroupType type) {
+        Listing listing = new Listing("group", "state", "protocol", "type");
+        for (Groups.Listed group : groups) {
+            if (type == null || type == group.type()) {
+                listing.row(group.id(), group.state(), emptyToNull(group.protocol()), group.type());
+            }
+        }
+        return listing;
+    }
+
+    private static Listing withLag(List<Group> groups, @Nullable GroupType type) {
+        Listing listing = new Listing("group", "state", "protocol", "type", "members", "lag");
+        for (Group group : groups) {
+            if (type == null || type == group.type()) {
+                listing.row(
+                        group.id(),
+                        group.state(),
+                        emptyToNull(group.protocol()),
+                        group.type(),
+                        group.members().size(),
+                        group.lag());
+            }
+        }
+        return listing;
+    }
+
+    @Command(
+            name = "describe",
+            description = {
+                "Show a group's offsets, its lag, and which member reads what.",
+                "For a group that reads no partitions, such as Kafka Connect's workers, show its members."
+            })
+    void describe(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "GROUP", description = "Its id.") String id,
+            @Option(names = "--members", description = "Show the members instead of the offsets.") boolean members,
+            @Option(names = "--settings", description = "Show the group's settings instead; it need not exist yet.")
+                    boolean settings,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
+        Usage.of(spec, "describe").requireAtMostOne("--members", "--settings");
+        try (KafkaClient client = cluster.connect()) {
+            if (settings) {
+                SettingOptions.listing(new Configs(client).describe(Configs.Resource.GROUP, id))
+                        .print(out(), json);
+                return;
+            }
+            Group group = new Groups(client).describe(id);
+            GroupFormat format =
+                    new GroupFormat(group, group.type() == GroupType.SHARE ? BlockedQueue.of(client, id) : List.of());
+            if (json) {
+                out().println(format.json());
+            } else {
+                format.print(out(), members);
+            }
+        }
+    }
+
+    @Command(name = "alter", description = "Change a group's settings, also before it exists.")
+    void alter(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "GROUP", description = "Its id.") String id,
+            @Mixin SettingOptions settings) {
+        Usage.of(spec, "alter")
+                .require(!settings.change().isEmpty(), "Say what to change: --config or --delete-config.");
+        try (KafkaClient client = cluster.connect()) {
+            new Configs(client).alter(Configs.Resource.GROUP, id, settings.change());
+            settings.print(out());
+        }
+    }
+
+    @Command(name = "delete", description = "Delete a group that has no members, with its offsets.")
+    void delete(@Mixin BootstrapOption cluster, @Parameters(paramLabel = "GROUP", description = "Its id.") String id) {
+        try (KafkaClient client = cluster.connect()) {
+            new Groups(client).delete(id);
+            out().println("Deleted group " + id);
+        }
+    }
+
+    private static @Nullable String emptyToNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands for groups. */
+package io.flotilla.cli.group;

@@ -1,0 +1,141 @@
+package io.flotilla.cli.options;
+
+import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.read.JaasEntry;
+import io.flotilla.broker.config.read.Secret;
+import io.flotilla.cli.local.Credentials;
+import io.flotilla.cli.tls.ClientKeys;
+import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.wire.sasl.ScramMechanism;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Java client's properties file, of which the commands use the address and the security settings. Every problem is a {@link ConfigException}
+ * that names the file and quotes no secret.
+ */
+@NullMarked
+public final class CommandConfig {
+    private static final String BOOTSTRAP = "bootstrap.servers";
+    private static final String PROTOCOL = "security.protocol";
+    private static final String HOST_CHECK = "ssl.endpoint.identification.algorithm";
+    private static final List<String> LOGIN_PROPERTIES = List.of("sasl.mechanism", "sasl.jaas.config");
+    private static final List<String> PROTOCOLS = List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
+
+    private final Path file;
+    private final Map<String, String> properties = new TreeMap<>();
+
+    /** Reads the file as Kafka's tools do: in ISO 8859-1, and without spaces around values. */
+    public CommandConfig(Path file) {
+        this.file = file;
+        Properties loaded = new Properties();
+        try (InputStream in = Files.newInputStream(file)) {
+            loaded.load(in);
+        } catch (IOException e) {
+            throw problem("does not exist or is not readable");
+        } catch (IllegalArgumentException e) {
+            throw problem("is not a properties file: " + e.getMessage());
+        }
+        loaded.stringPropertyNames()
+                .forEach(name -> properties.put(name, loaded.getProperty(name).strip()));
+    }
+
+    @Nullable
+    String bootstrap() {
+        return properties.get(BOOTSTRAP);
+    }
+
+    /**
+     * Loads the keys and credentials that the protocol needs.
+     *
+     * @param warnings takes a sentence about the {@code ssl.*} and {@code sasl.*} settings without effect, and about each skipped key
+     */
+    public ClientSecurity security(Consumer<String> warnings) {
+        String protocol = protocol();
+        Consumer<String> named = warning -> warnings.accept(file + ": " + warning);
+        List<String> ignored = properties.keySet().stream()
+                .filter(name -> name.matches("(ssl|sasl)\\.[a-z.]+"))
+                .filter(name -> !ClientKeys.PROPERTIES.contains(name) && !LOGIN_PROPERTIES.contains(name))
+                .toList();
+        if (!ignored.isEmpty()) {
+            named.accept("these settings have no effect: " + String.join(", ", ignored));
+        }
+        return new ClientSecurity(
+                protocol.endsWith("SSL") ? tls(named) : null, protocol.startsWith("SASL") ? login() : null);
+    }
+
+    /** Returns the properties for another user of the same listener, without this file's own key and password. */
+    Map<String, String> forUser(String bootstrap, String user, String password) {
+        Map<String, String> copy = new LinkedHashMap<>();
+        copy.put(BOOTSTRAP, bootstrap);
+        copy.put(PROTOCOL, protocol());
+        properties.forEach((name, value) -> {
+            if (name.startsWith("ssl.truststore.") || name.equals(HOST_CHECK)) {
+                copy.put(name, value);
+            }
+        });
+        copy.putAll(Credentials.login(user, password));
+        copy.put("sasl.mechanism", mechanism());
+        return copy;
+    }
+
+    boolean usesScram() {
+        return protocol().startsWith("SASL")
+                && ScramMechanism.ofName(mechanism()).isPresent();
+    }
+
+    private String protocol() {
+        String protocol = properties.getOrDefault(PROTOCOL, "PLAINTEXT").toUpperCase(Locale.ROOT);
+        if (!PROTOCOLS.contains(protocol)) {
+            throw problem(PROTOCOL + " is '" + protocol + "'; must be one of " + String.join(", ", PROTOCOLS));
+        }
+        return protocol;
+    }
+
+    private String mechanism() {
+        return properties.getOrDefault("sasl.mechanism", "");
+    }
+
+    private ClientSecurity.Tls tls(Consumer<String> warnings) {
+        try {
+            return ClientKeys.load(properties, warnings);
+        } catch (IOException e) {
+            throw problem(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ClientSecurity.Login login() {
+        if (!mechanism().equals("PLAIN") && !usesScram()) {
+            throw problem("sasl.mechanism is '" + mechanism() + "'; this command supports PLAIN, SCRAM-SHA-256 and"
+                    + " SCRAM-SHA-512");
+        }
+        Map<String, Secret> options;
+        try {
+            options = JaasEntry.parse(properties.getOrDefault("sasl.jaas.config", ""))
+                    .options();
+        } catch (IllegalArgumentException e) {
+            throw problem("sasl.jaas.config: " + e.getMessage());
+        }
+        Secret user = options.get("username");
+        Secret password = options.get("password");
+        if (user == null || password == null) {
+            throw problem("sasl.jaas.config needs username=\"...\" and password=\"...\"");
+        }
+        return new ClientSecurity.Login(mechanism(), user.reveal(), password.reveal());
+    }
+
+    private ConfigException problem(String what) {
+        return new ConfigException(List.of(file + ": " + what));
+    }
+}

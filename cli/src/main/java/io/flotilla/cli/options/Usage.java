@@ -1,0 +1,41 @@
+package io.flotilla.cli.options;
+
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Checks of a command's arguments. One that fails ends the command with exit code 2. */
+@NullMarked
+public record Usage(CommandSpec command) {
+    /** For a subcommand that is a method, which has only its parent's spec at hand. */
+    public static Usage of(CommandSpec parent, String subcommand) {
+        return new Usage(
+                Objects.requireNonNull(parent.subcommands().get(subcommand)).getCommandSpec());
+    }
+
+    public void require(boolean right, String message) {
+        if (!right) {
+            throw new ParameterException(command.commandLine(), message);
+        }
+    }
+
+    /** Requires an option, if it was given, to be 1 to {@code max}. */
+    public void requirePositive(String option, @Nullable Integer value, int max) {
+        require(value == null || (value >= 1 && value <= max), option + " must be 1 to " + max + ", but was " + value);
+    }
+
+    /** How many of these options were given. */
+    public int given(String... options) {
+        int given = 0;
+        for (String option : options) {
+            given += command.commandLine().getParseResult().hasMatchedOption(option) ? 1 : 0;
+        }
+        return given;
+    }
+
+    public void requireAtMostOne(String... options) {
+        require(given(options) <= 1, String.join(", ", options) + " exclude each other");
+    }
+}

@@ -1,0 +1,326 @@
+package io.flotilla.cli.records;
+
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.TimeArgument;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.PatientOutput;
+import io.flotilla.cli.output.TerminalWriter;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
+import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.GroupMember;
+import io.flotilla.client.groups.GroupReader;
+import io.flotilla.client.groups.ShareMember;
+import io.flotilla.client.records.Fetcher;
+import io.flotilla.client.topics.Offsets;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.record.Record;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla consume}. */
+@Command(
+        name = "consume",
+        description = {
+            "Print the records of topics: those to come, unless told where to begin. Ends with Ctrl-C, or as asked.",
+            "With --group, as a member of a consumer group: from where the group stopped, and committing offsets.",
+            "With --share, as a member of a share group, which accepts each record once it is printed.",
+            "While no cluster answers it waits, and says so."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:all records that were asked for",
+            "1:failed, or fewer than --max-messages before --timeout-ms was over",
+            "2:wrong usage"
+        })
+public final class ConsumeCommand implements Runnable {
+    private static final long STOP_PATIENCE_MS = 3_000;
+
+    private final OutputStream stdout;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private BootstrapOption cluster;
+
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics' names.")
+    private List<String> topics;
+
+    @Option(
+            names = "--from-beginning",
+            description = "Begin with the oldest record; in a group, where it has no offset yet.")
+    private boolean fromBeginning;
+
+    @Option(
+            names = "--from-time",
+            paramLabel = "TIME",
+            description = "Likewise, with the first record of this time or later: " + TimeArgument.FORMS + ".")
+    private Instant fromTime;
+
+    @Option(names = "--last", paramLabel = "N", description = "Likewise, N offsets before the end of each partition.")
+    private Long last;
+
+    @Option(names = "--partition", paramLabel = "N", description = "Only this partition.")
+    private Integer partition;
+
+    @Option(names = "--offset", paramLabel = "N", description = "Begin at this offset; needs --partition.")
+    private Long offset;
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "ID",
+            description = "Join this consumer group.")
+    private String group;
+
+    @Option(
+            names = "--share",
+            paramLabel = "ID",
+            description =
+                    "Join this share group. A new one starts at the end, unless `group seek` or `group alter` says otherwise.")
+    private String share;
+
+    @Option(
+            names = {"--isolation", "--isolation-level"},
+            paramLabel = "LEVEL",
+            description = {
+                "read_committed skips aborted transactions and waits for open ones; read_uncommitted prints their records.",
+                "(default: read_uncommitted)"
+            })
+    private Isolation isolation = Isolation.READ_UNCOMMITTED;
+
+    @Option(
+            names = {"-n", "--max-messages"},
+            paramLabel = "N",
+            description = "End after so many records.")
+    private Long maxMessages;
+
+    @Option(
+            names = {"-e", "--until-end"},
+            description = "End after the records that exist now.")
+    private boolean untilEnd;
+
+    @Option(names = "--timeout-ms", paramLabel = "MS", description = "End when no record came for so long.")
+    private Long timeoutMs;
+
+    @Option(
+            names = {"-f", "--format"},
+            paramLabel = "PATTERN",
+            defaultValue = "%s\\n",
+            description = {"How to print a record: " + RecordFormat.LETTERS + ".", "(default: %%s\\n)"})
+    private String pattern;
+
+    @Option(names = "--json", description = "Print each record as a line of JSON, which `produce --json` reads.")
+    private boolean json;
+
+    private RecordFormat.Part format;
+    private boolean reachedEnd;
+    private OutputStream out;
+    private volatile boolean stopping;
+    private boolean waiting;
+    private long printed;
+    private long lastPrinted;
+
+    public ConsumeCommand(OutputStream stdout) {
+        this.stdout = stdout;
+    }
+
+    @Override
+    public void run() {
+        checkUsage();
+        CountDownLatch done = new CountDownLatch(1);
+        Thread onInterrupt = new Thread(() -> stopAndWait(done), "interrupted");
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
+        lastPrinted = System.nanoTime();
+        try (KafkaClient client = cluster.connect(this::waitOn)) {
+            if (group != null) {
+                readInGroup(new GroupMember(client, group, topics, isolation, start(), this::warn));
+            } else if (share != null) {
+                readInGroup(new ShareMember(client, share, topics, this::wanted, this::warn));
+            } else {
+                readAlone(client);
+            }
+        } catch (ClientException e) {
+            if (!stopping) {
+                throw e;
+            }
+        } finally {
+            done.countDown();
+            if (!stopping) {
+                Runtime.getRuntime().removeShutdownHook(onInterrupt);
+            }
+        }
+        if (!stopping && !reachedEnd && maxMessages != null && printed < maxMessages) {
+            throw new CommandException(
+                    "only " + printed + " of " + maxMessages + " records came before --timeout-ms was over");
+        }
+    }
+
+    /** Ctrl-C: lets the reading end where it is, so that offsets are committed and the group is left. */
+    private void stopAndWait(CountDownLatch done) {
+        stopping = true;
+        try {
+            done.await(STOP_PATIENCE_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void checkUsage() {
+        Usage usage = new Usage(spec);
+        usage.requireAtMostOne("--group", "--share");
+        usage.require(
+                share == null
+                        || usage.given(
+                                        "--from-beginning",
+                                        "--from-time",
+                                        "--last",
+                                        "--partition",
+                                        "--until-end",
+                                        "--isolation")
+                                == 0,
+                "A share group decides what its members read. Set that with `flotilla group seek` and `flotilla group alter`.");
+        usage.require(offset == null || partition != null, "--offset needs --partition");
+        usage.requireAtMostOne("--offset", "--from-beginning", "--from-time", "--last");
+        usage.requireAtMostOne("--format", "--json");
+        usage.require(
+                group == null || partition == null, "--group and --partition exclude each other: the group assigns");
+        usage.require(group == null || !untilEnd, "--group and --until-end exclude each other; use --timeout-ms");
+        usage.require(offset == null || offset >= 0, "--offset must be 0 or more");
+        usage.require(last == null || last > 0, "--last must be 1 or more");
+        usage.require(maxMessages == null || maxMessages > 0, "--max-messages must be 1 or more");
+        usage.require(timeoutMs == null || timeoutMs > 0, "--timeout-ms must be 1 or more");
+        usage.require(
+                !untilEnd || !(start() instanceof Position.End),
+                "--until-end needs --from-beginning, --from-time, --last or --offset");
+        topics = topics.stream().distinct().toList();
+        try {
+            UnaryOperator<RecordFormat.Part> shown =
+                    spec.commandLine().getOut() instanceof TerminalWriter ? RecordFormat::escaping : part -> part;
+            format = json ? shown.apply(RecordJson::write) : new RecordFormat(pattern, shown)::write;
+        } catch (IllegalArgumentException e) {
+            usage.require(false, "--format: " + e.getMessage());
+        }
+    }
+
+    private Position start() {
+        if (offset != null) {
+            return new Position.Offset(offset);
+        }
+        if (fromTime != null) {
+            return new Position.Time(fromTime);
+        }
+        if (last != null) {
+            return new Position.Last(last);
+        }
+        return fromBeginning ? new Position.Start() : new Position.End();
+    }
+
+    private long wanted() {
+        return maxMessages == null ? Long.MAX_VALUE : maxMessages - printed;
+    }
+
+    private void readInGroup(GroupReader member) {
+        try (member;
+                PatientOutput patient = new PatientOutput(stdout, member::stayAlive)) {
+            out = new BufferedOutputStream(patient);
+            member.ensureJoined();
+            lastPrinted = System.nanoTime();
+            while (goOn()) {
+                member.poll(this::print);
+                flush();
+                answered();
+            }
+            // Not reached when writing failed: the next run prints again what may not have arrived.
+            member.commit();
+        }
+    }
+
+    /** Whether to wait for a cluster that does not answer, as for records that do not come. */
+    private boolean waitOn(ClientException failure) {
+        boolean wait = goOn();
+        if (wait && !waiting) {
+            waiting = true;
+            warn(failure.getMessage() + "\nwaiting until that works; Ctrl-C ends this");
+        }
+        return wait;
+    }
+
+    private void answered() {
+        if (waiting) {
+            waiting = false;
+            warn("that works now");
+        }
+    }
+
+    private void warn(String message) {
+        message.lines().forEach(line -> spec.commandLine().getErr().println("flotilla: " + line));
+    }
+
+    private void readAlone(KafkaClient client) {
+        out = new BufferedOutputStream(stdout);
+        Fetcher fetcher = new Fetcher(client, topics, isolation);
+        List<Integer> numbers = partition == null ? List.of() : List.of(partition);
+        List<TopicPartition> partitions = topics.stream()
+                .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
+                .toList();
+        fetcher.assign(new Offsets(client).at(partitions, start(), isolation));
+        if (untilEnd) {
+            fetcher.stopAt(new Offsets(client).at(partitions, new Position.End(), isolation));
+        }
+        lastPrinted = System.nanoTime();
+        boolean isOffsetGood = offset == null;
+        while (goOn() && !fetcher.isDone()) {
+            if (isOffsetGood) {
+                fetcher.pollNearest(this::print, this::warn);
+            } else {
+                fetcher.poll(this::print);
+                isOffsetGood = true;
+            }
+            flush();
+            answered();
+        }
+        reachedEnd = fetcher.isDone();
+    }
+
+    private boolean goOn() {
+        boolean timedOut =
+                timeoutMs != null && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastPrinted) >= timeoutMs;
+        return !stopping && !timedOut && (maxMessages == null || printed < maxMessages);
+    }
+
+    private boolean print(TopicPartition fromPartition, Record record) {
+        try {
+            format.write(fromPartition, record, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        printed++;
+        lastPrinted = System.nanoTime();
+        return goOn();
+    }
+
+    private void flush() {
+        try {
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

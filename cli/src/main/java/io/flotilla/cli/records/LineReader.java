@@ -1,0 +1,83 @@
+package io.flotilla.cli.records;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+
+/** The lines of an input as the bytes they are, whatever their encoding. They end with a newline, or carriage return and newline. */
+final class LineReader {
+    /** Of a line there are some copies on its way to the broker, and a command has little memory. */
+    private static final int MAX_LINE_BYTES = 32 << 20;
+
+    private final InputStream in;
+    private final boolean keepsCarriageReturns;
+    private Runnable beforeWaiting = () -> {};
+    private byte[] buffer = new byte[64 << 10];
+    private int start;
+    private int end;
+    private long count;
+
+    /** @param keepsCarriageReturns whether one before a newline is part of its line */
+    LineReader(InputStream in, boolean keepsCarriageReturns) {
+        this.in = in;
+        this.keepsCarriageReturns = keepsCarriageReturns;
+    }
+
+    /** Runs the task from now on whenever the input has nothing more at the moment. */
+    void beforeWaiting(Runnable task) {
+        beforeWaiting = task;
+    }
+
+    /** Whether no further line follows; waits for input to find that out. */
+    boolean isAtEnd() throws IOException {
+        return start == end && !read();
+    }
+
+    /** The next line without its end; null when there is none. */
+    byte[] next() throws IOException {
+        int searched = 0;
+        while (true) {
+            for (int at = start + searched; at < end; at++) {
+                if (buffer[at] == '\n') {
+                    boolean carriageReturn = !keepsCarriageReturns && at > start && buffer[at - 1] == '\r';
+                    return take(carriageReturn ? at - 1 : at, at + 1);
+                }
+            }
+            searched = end - start;
+            if (!read()) {
+                return start == end ? null : take(end, end);
+            }
+        }
+    }
+
+    /** Lines read so far. */
+    long count() {
+        return count;
+    }
+
+    private byte[] take(int lineEnd, int next) {
+        byte[] line = Arrays.copyOfRange(buffer, start, lineEnd);
+        start = next;
+        count++;
+        return line;
+    }
+
+    /** False at the end of the input. */
+    private boolean read() throws IOException {
+        int kept = end - start;
+        if (kept > MAX_LINE_BYTES) {
+            throw new IOException("line " + (count + 1) + " is longer than " + MAX_LINE_BYTES + " bytes");
+        }
+        byte[] target = kept > buffer.length / 2 ? new byte[2 * buffer.length] : buffer;
+        System.arraycopy(buffer, start, target, 0, kept);
+        buffer = target;
+        start = 0;
+        end = kept;
+        if (in.available() == 0) {
+            beforeWaiting.run();
+        }
+        int length = in.read(buffer, end, buffer.length - end);
+        end += Math.max(length, 0);
+        return length >= 0;
+    }
+}

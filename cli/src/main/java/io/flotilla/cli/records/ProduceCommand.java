@@ -1,0 +1,253 @@
+package io.flotilla.cli.records;
+
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Producer;
+import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.RecordHeader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code flotilla produce}. */
+@Command(
+        name = "produce",
+        description = {
+            "Write the lines of the standard input to a topic, one record each, until the input ends.",
+            "A byte order mark and the CR of CRLF are dropped; all other bytes go out as they are.",
+            "UTF-16 text, and text whose lines end with CR alone, is refused.",
+            "A topic that does not exist is created if the cluster allows that."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:every record was acknowledged", "1:some were not", "2:wrong usage"})
+public final class ProduceCommand implements Runnable {
+    private final InputStream in;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private BootstrapOption cluster;
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
+    private String topic;
+
+    @Option(
+            names = {"-k", "--key-separator"},
+            paramLabel = "TEXT",
+            description =
+                    "What stands before this in a line is the record's key; \\t is a tab. Blank lines are skipped, and"
+                            + " other lines without it are refused.")
+    private String keySeparator;
+
+    @Option(
+            names = {"-Z", "--tombstones"},
+            description = "Write an empty value as null, which deletes its key from a compacted topic. Needs -k.")
+    private boolean tombstones;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "Add this header to every record; may be repeated.")
+    private List<String> headerOptions = new ArrayList<>();
+
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "Write to this partition (default: by the key's hash).")
+    private Integer partition;
+
+    @Option(
+            names = "--json",
+            description = "Each line is a record as `consume --json` prints it: value, and optionally key, headers and"
+                    + " timestamp. A null value is a tombstone; keyBase64 and valueBase64 carry bytes. The fields topic and"
+                    + " offset are ignored, and partition counts only with --keep-partitions.")
+    private boolean json;
+
+    @Option(names = "--keep-partitions", description = "With --json, write each record to the partition that it names.")
+    private boolean keepPartitions;
+
+    @Option(names = "--raw", description = "Split the input at each LF, and change, skip or check nothing else.")
+    private boolean raw;
+
+    @Option(
+            names = "--acks",
+            paramLabel = "WHO",
+            defaultValue = "all",
+            description =
+                    "all: wait for a majority; 1: the same in Flotilla; 0: do not wait (default: ${DEFAULT-VALUE}).")
+    private Acks acks;
+
+    @Option(
+            names = {"-z", "--compression"},
+            paramLabel = "CODEC",
+            defaultValue = "none",
+            description = "One of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Compression compression;
+
+    private final List<RecordHeader> headers = new ArrayList<>();
+
+    public ProduceCommand(InputStream in) {
+        this.in = in;
+    }
+
+    /** Named as users type them. */
+    public enum Acks {
+        ALL((short) -1, "all"),
+        ONE((short) 1, "1"),
+        NONE((short) 0, "0");
+
+        private final short code;
+        private final String word;
+
+        Acks(short code, String word) {
+            this.code = code;
+            this.word = word;
+        }
+
+        public static Acks of(String word) {
+            for (Acks acks : values()) {
+                if (acks.word.equals(word) || (acks == ALL && word.equals("-1"))) {
+                    return acks;
+                }
+            }
+            throw new TypeConversionException("'" + word + "' is none of all, 1 and 0");
+        }
+
+        @Override
+        public String toString() {
+            return word;
+        }
+    }
+
+    @Override
+    public void run() {
+        checkUsage();
+        try (KafkaClient client = cluster.connect()) {
+            LineReader lines = new LineReader(in, raw);
+            // Before the topic is created, so that refused input leaves nothing behind.
+            byte[] first = raw ? lines.next() : TextLines.first(lines);
+            if (first != null && json) {
+                parse(first, lines.count());
+            }
+            produce(client, first, lines);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private void checkUsage() {
+        Usage usage = new Usage(spec);
+        usage.requireAtMostOne("--json", "--key-separator");
+        usage.requireAtMostOne("--partition", "--keep-partitions");
+        usage.require(!tombstones || keySeparator != null, "--tombstones needs --key-separator");
+        usage.require(!keepPartitions || json, "--keep-partitions needs --json");
+        usage.require(partition == null || partition >= 0, "--partition must be 0 or more");
+        for (String header : headerOptions) {
+            int equals = header.indexOf('=');
+            usage.require(equals > 0, "--header takes NAME=VALUE, but was '" + header + "'");
+            headers.add(RecordHeader.of(header.substring(0, equals), header.substring(equals + 1)));
+        }
+    }
+
+    private void produce(KafkaClient client, byte[] first, LineReader lines) {
+        try (Producer producer = new Producer(client, topic, acks.code, compression)) {
+            // Whoever types wants each line sent; whoever pipes wants full batches.
+            lines.beforeWaiting(producer::flush);
+            try {
+                write(first, lines, producer);
+            } catch (ClientException | CommandException e) {
+                throw new CommandException("%s%n%d of the %d lines read so far were written"
+                        .formatted(e.getMessage(), producer.acknowledged(), lines.count()));
+            }
+            long written = producer.acknowledged();
+            String records = written == 1 ? " record" : " records";
+            spec.commandLine().getErr().println("Wrote " + written + records + " to " + topic);
+        }
+    }
+
+    private void write(byte[] first, LineReader lines, Producer producer) {
+        try {
+            for (byte[] line = first; line != null; line = lines.next()) {
+                add(producer, line, lines.count());
+            }
+            producer.flush();
+        } catch (IOException e) {
+            producer.flush();
+            throw unreadable(e);
+        }
+    }
+
+    private static CommandException unreadable(IOException e) {
+        return new CommandException("reading the standard input: " + e.getMessage());
+    }
+
+    private void add(Producer producer, byte[] line, long number) {
+        try {
+            NewRecord record = parse(line, number);
+            if (record != null) {
+                producer.add(record);
+            }
+        } catch (CommandException e) {
+            producer.flush();
+            throw e;
+        }
+    }
+
+    /** Returns the record of a line, or null for a blank line that is skipped. */
+    private NewRecord parse(byte[] line, long number) {
+        if (json) {
+            return TextLines.isBlank(line) ? null : parseJson(line, number);
+        }
+        if (keySeparator == null) {
+            return new NewRecord(null, line, headers, partition, null);
+        }
+        byte[] separator = keySeparator.replace("\\t", "\t").getBytes(StandardCharsets.UTF_8);
+        int at = indexOf(separator, line);
+        if (at < 0 && !raw && TextLines.isBlank(line)) {
+            return null;
+        }
+        if (at < 0) {
+            throw new CommandException("line " + number + " has no key separator '" + keySeparator + "'");
+        }
+        byte[] value = Arrays.copyOfRange(line, at + separator.length, line.length);
+        return new NewRecord(
+                Arrays.copyOf(line, at), tombstones && value.length == 0 ? null : value, headers, partition, null);
+    }
+
+    private NewRecord parseJson(byte[] line, long number) {
+        try {
+            NewRecord read = RecordJson.read(line);
+            List<RecordHeader> all =
+                    Stream.concat(read.headers().stream(), headers.stream()).toList();
+            return new NewRecord(
+                    read.key(), read.value(), all, keepPartitions ? read.partition() : partition, read.timestamp());
+        } catch (IllegalArgumentException e) {
+            throw new CommandException("line " + number + " is not a JSON record: " + e.getMessage());
+        }
+    }
+
+    private static int indexOf(byte[] part, byte[] line) {
+        for (int at = 0; at <= line.length - part.length; at++) {
+            if (Arrays.equals(line, at, at + part.length, part, 0, part.length)) {
+                return at;
+            }
+        }
+        return -1;
+    }
+}

@@ -1,0 +1,178 @@
+package io.flotilla.cli.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.flotilla.cli.output.Json;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.records.NewRecord;
+import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.RecordHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record as one line of JSON, which {@code consume} writes and {@code produce} reads. Bytes that are not UTF-8 go into
+ * {@code keyBase64} or {@code valueBase64}, so that nothing is lost on the way.
+ */
+@NullMarked
+final class RecordJson {
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+    private static final String HEADERS = "headers must be an array of objects with a key and a value";
+
+    private final byte[] line;
+    private final JsonParser parser;
+
+    private RecordJson(byte[] line, JsonParser parser) {
+        this.line = line;
+        this.parser = parser;
+    }
+
+    static void write(TopicPartition partition, Record record, OutputStream out) throws IOException {
+        Map<String, @Nullable Object> fields = Json.object(
+                "topic", partition.topic(),
+                "partition", partition.partition(),
+                "offset", record.offset(),
+                "timestamp", record.timestamp());
+        put(fields, "key", record.key());
+        put(fields, "value", record.value());
+        List<Map<String, @Nullable Object>> headers = new ArrayList<>();
+        for (RecordHeader header : record.headers()) {
+            Map<String, @Nullable Object> pair = Json.object("key", header.key());
+            put(pair, "value", header.value());
+            headers.add(pair);
+        }
+        fields.put("headers", headers);
+        out.write((Json.line(fields) + "\n").getBytes(UTF_8));
+    }
+
+    private static void put(Map<String, @Nullable Object> fields, String name, @Nullable ByteBuf bytes) {
+        if (bytes == null) {
+            fields.put(name, null);
+            return;
+        }
+        byte[] raw = ByteBufUtil.getBytes(bytes);
+        String text = new String(raw, UTF_8);
+        if (Arrays.equals(text.getBytes(UTF_8), raw)) {
+            fields.put(name, text);
+        } else {
+            fields.put(name + "Base64", Base64.getEncoder().encodeToString(raw));
+        }
+    }
+
+    /** @throws IllegalArgumentException if the line is not a record; the message says why */
+    static NewRecord read(byte[] line) {
+        try (JsonParser parser = FACTORY.createParser(line)) {
+            return new RecordJson(line, parser).record();
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e.getOriginalMessage().replaceAll("(?s) \\(start marker.*", ""), e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private NewRecord record() throws IOException {
+        require(
+                parser.nextToken() == JsonToken.START_OBJECT,
+                "expected an object such as {\"key\": \"k\", \"value\": \"v\"}");
+        byte[] key = null;
+        byte[] value = null;
+        boolean hasValue = false;
+        List<RecordHeader> headers = List.of();
+        Integer partition = null;
+        Long timestamp = null;
+        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+            boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;
+            switch (field) {
+                case "key", "keyBase64" -> key = bytes(field);
+                case "value", "valueBase64" -> {
+                    value = bytes(field);
+                    hasValue = true;
+                }
+                case "headers" -> headers = isNull ? List.of() : headers();
+                case "partition" -> partition = isNull ? null : (int) number(field, 0, Integer.MAX_VALUE);
+                case "timestamp" -> timestamp = isNull ? null : number(field, -1, Long.MAX_VALUE);
+                case "topic", "offset" -> parser.skipChildren();
+                default ->
+                    throw new IllegalArgumentException("unknown field '" + field
+                            + "'; use key, keyBase64, value, valueBase64, headers, timestamp and partition");
+            }
+        }
+        require(parser.nextToken() == null, "expected one object on each line");
+        require(hasValue, "it has no value; write \"value\": null for a tombstone");
+        return new NewRecord(key, value, headers, partition, timestamp);
+    }
+
+    private List<RecordHeader> headers() throws IOException {
+        require(parser.currentToken() == JsonToken.START_ARRAY, HEADERS);
+        List<RecordHeader> headers = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            require(parser.currentToken() == JsonToken.START_OBJECT, HEADERS);
+            byte[] key = null;
+            byte[] value = null;
+            for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+                parser.nextToken();
+                switch (field) {
+                    case "key" -> key = bytes(field);
+                    case "value", "valueBase64" -> value = bytes(field);
+                    default -> throw new IllegalArgumentException(HEADERS);
+                }
+            }
+            if (key == null) {
+                throw new IllegalArgumentException(HEADERS);
+            }
+            headers.add(new RecordHeader(new String(key, UTF_8), value == null ? null : Unpooled.wrappedBuffer(value)));
+        }
+        return headers;
+    }
+
+    /** A string gives its text. Any other JSON value gives itself, as it was written. */
+    private byte @Nullable [] bytes(String field) throws IOException {
+        JsonToken token = parser.currentToken();
+        if (token == JsonToken.VALUE_NULL) {
+            return null;
+        }
+        if (field.endsWith("Base64")) {
+            require(token == JsonToken.VALUE_STRING, field + " must be a string");
+            return parser.getBinaryValue();
+        }
+        if (!token.isStructStart()) {
+            return parser.getText().getBytes(UTF_8);
+        }
+        int start = (int) parser.currentTokenLocation().getByteOffset();
+        require(start >= 0, "it is not UTF-8");
+        parser.skipChildren();
+        return Arrays.copyOfRange(line, start, (int) parser.currentLocation().getByteOffset());
+    }
+
+    private long number(String field, long min, long max) throws IOException {
+        require(
+                parser.currentToken() == JsonToken.VALUE_NUMBER_INT
+                        && parser.getLongValue() >= min
+                        && parser.getLongValue() <= max,
+                field + " must be a whole number from " + min + " to " + max);
+        return parser.getLongValue();
+    }
+
+    private static void require(boolean right, String message) {
+        if (!right) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}

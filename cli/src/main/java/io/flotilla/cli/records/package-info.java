@@ -1,0 +1,2 @@
+/** {@code flotilla produce} and {@code flotilla consume}. */
+package io.flotilla.cli.records;

@@ -1,0 +1,161 @@
+package io.flotilla.cli.topic;
+
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.SettingOptions;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Json;
+import io.flotilla.cli.output.Listing;
+import io.flotilla.client.admin.Configs;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.TopicDetails;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.CreateTopicsResponse;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla topic}. */
+@Command(
+        name = "topic",
+        description = "Create, list, describe, alter, trim, delete and restore topics.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            TopicAlterCommand.class,
+            TopicTrimCommand.class,
+            TopicRestoreCommand.class,
+            VerifyRemoteCommand.class
+        })
+public final class TopicCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(),
+                "Say what to do: create, list, describe, alter, trim, delete, restore or verify-remote.");
+    }
+
+    @Command(name = "create", description = "Create a topic.")
+    void create(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "TOPIC", description = "Its name: letters, digits, '.', '_' and '-'.") String name,
+            @Option(
+                            names = {"-p", "--partitions"},
+                            paramLabel = "N",
+                            description = "Number of partitions (default: the cluster's num.partitions).")
+                    Integer partitions,
+            @Option(
+                            names = {"-r", "--replication-factor"},
+                            paramLabel = "N",
+                            description =
+                                    "Replicas of each partition (default: the cluster's default.replication.factor).")
+                    Integer replicationFactor,
+            @Option(
+                            names = {"-c", "--config"},
+                            paramLabel = "NAME=VALUE",
+                            description = "Topic configuration, such as retention.ms=3600000; may be repeated.")
+                    Map<String, String> configs) {
+        Usage usage = Usage.of(spec, "create");
+        usage.requirePositive("--partitions", partitions, Integer.MAX_VALUE);
+        usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
+        try (KafkaClient client = cluster.connect()) {
+            CreateTopicsResponse.Topic created = new Topics(client)
+                    .create(name, partitions, replicationFactor, configs == null ? new LinkedHashMap<>() : configs);
+            out().printf(
+                            "Created topic %s: %d partitions, replication factor %d%n",
+                            name, created.numPartitions(), created.replicationFactor());
+            warnOfTwoReplicas(created.replicationFactor(), spec);
+        }
+    }
+
+    static void warnOfTwoReplicas(int replicationFactor, CommandSpec command) {
+        if (replicationFactor == 2) {
+            command.commandLine()
+                    .getErr()
+                    .println(
+                            "Warning: 2 replicas survive no failure, because a partition needs a majority of its replicas. Use 3 to survive one.");
+        }
+    }
+
+    @Command(name = "list", description = "List the topics, one name per line.")
+    void list(
+            @Mixin BootstrapOption cluster,
+            @Option(names = "--internal", description = "Also those that brokers use themselves.") boolean internal,
+            @Option(
+                            names = {"-l", "--details"},
+                            description = "Add partitions, replication factor and the size of one copy.")
+                    boolean details,
+            @Option(names = "--json", description = "Print JSON with these details, for programs.") boolean json) {
+        try (KafkaClient client = cluster.connect()) {
+            Topics topics = new Topics(client);
+            if (!details && !json) {
+                topics.list().stream()
+                        .filter(topic -> internal || !topic.isInternal())
+                        .forEach(topic -> out().println(topic.name()));
+                return;
+            }
+            Listing listing = new Listing("topic", "partitions", "replicationFactor", "bytes");
+            for (TopicDetails topic : topics.details()) {
+                if (internal || !topic.internal()) {
+                    listing.row(topic.name(), topic.partitions().size(), topic.replicationFactor(), topic.bytes());
+                }
+            }
+            listing.print(out(), json);
+        }
+    }
+
+    @Command(
+            name = "describe",
+            description = "Show a topic's own settings, and its partitions' leaders, replicas, offsets and sizes.")
+    void describe(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "TOPIC", description = "Its name.") String name,
+            @Option(names = "--settings", description = "Show all its settings instead, defaults included.")
+                    boolean allSettings,
+            @Option(names = "--json", description = Json.HELP) boolean json) {
+        try (KafkaClient client = cluster.connect()) {
+            TopicDetails topic = new Topics(client).details(name);
+            List<Configs.Setting> settings = new Configs(client).describe(Configs.Resource.TOPIC, name);
+            if (allSettings) {
+                SettingOptions.listing(settings).print(out(), json);
+            } else if (json) {
+                out().println(new TopicFormat(topic, settings).json());
+            } else {
+                new TopicFormat(topic, settings).print(out());
+            }
+        }
+    }
+
+    @Command(name = "delete", description = "Delete a topic with all its records.")
+    void delete(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "TOPIC", description = "Its name.") String name,
+            @Option(names = "--force", description = "Delete it even if brokers use it themselves.") boolean force) {
+        try (KafkaClient client = cluster.connect()) {
+            Topics topics = new Topics(client);
+            if (!force && topics.isInternal(name)) {
+                throw new CommandException(name + " is an internal topic, and deleting it erases "
+                        + (name.equals("__consumer_offsets")
+                                ? "the offsets of all consumer groups"
+                                : "state that brokers need")
+                        + "\nnothing was deleted; add --force to delete it anyway");
+            }
+            topics.delete(name);
+            out().println("Deleted topic " + name);
+        }
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

@@ -1,0 +1,72 @@
+package io.flotilla.cli.topic;
+
+import io.flotilla.cli.output.Json;
+import io.flotilla.cli.output.Listing;
+import io.flotilla.client.admin.Configs;
+import io.flotilla.client.topics.TopicDetails;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Prints a topic, with the settings that are its own, for people or for programs. */
+@NullMarked
+record TopicFormat(TopicDetails topic, List<Configs.Setting> settings) {
+    void print(PrintWriter out) {
+        out.printf(
+                "Topic %s  id %s  partitions %d  replication factor %d%n",
+                topic.name(), id(), topic.partitions().size(), topic.replicationFactor());
+        ownSettings().forEach((name, value) -> out.printf("Config %s=%s%n", name, value));
+        partitions("none").print(out, false);
+    }
+
+    String json() {
+        return Json.of(Json.object(
+                "topic", topic.name(),
+                "id", id(),
+                "internal", topic.internal(),
+                "replicationFactor", topic.replicationFactor(),
+                "bytes", topic.bytes(),
+                "configs", ownSettings(),
+                "partitions", partitions(null).rows()));
+    }
+
+    private Map<String, @Nullable String> ownSettings() {
+        Map<String, @Nullable String> own = new TreeMap<>();
+        settings.stream().filter(Configs.Setting::own).forEach(setting -> own.put(setting.name(), setting.value()));
+        return own;
+    }
+
+    private Listing partitions(@Nullable String noLeader) {
+        Listing listing = new Listing(
+                "partition", "leader", "epoch", "replicas", "inSync", "start", "end", "bytes", "remoteBytes");
+        for (TopicDetails.Partition partition : topic.partitions()) {
+            listing.row(
+                    partition.number(),
+                    partition.leader() == null ? noLeader : partition.leader(),
+                    partition.leaderEpoch(),
+                    partition.replicas(),
+                    partition.inSync(),
+                    partition.start(),
+                    partition.end(),
+                    partition.bytes(),
+                    partition.remoteBytes());
+        }
+        return topic.partitions().stream().anyMatch(partition -> partition.remoteBytes() != null)
+                ? listing
+                : listing.without("remoteBytes");
+    }
+
+    /** As Kafka's tools write it. */
+    private String id() {
+        byte[] bytes = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(topic.id().getMostSignificantBits())
+                .putLong(topic.id().getLeastSignificantBits())
+                .array();
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands for transactions. */
+package io.flotilla.cli.transaction;

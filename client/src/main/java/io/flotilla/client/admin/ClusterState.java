@@ -1,0 +1,79 @@
+package io.flotilla.client.admin;
+
+import io.flotilla.client.groups.BlockedQueue;
+import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeReplicasResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@link ClusterInspector} saw of a cluster. The parts come from several brokers, moments apart. Immutable.
+ *
+ * @param brokers all registered ones, by id
+ * @param metadata the Raft group of the cluster metadata; its replicas are its voters
+ * @param partitions those of all topics
+ * @param balance empty while the metadata has no leader, and for a release without the balancer
+ * @param unread what could not be read, and why
+ */
+@NullMarked
+public record ClusterState(
+        String clusterId,
+        List<Broker> brokers,
+        Partition metadata,
+        List<Partition> partitions,
+        Optional<Balancing.Status> balance,
+        List<BlockedQueue> blockedQueues,
+        List<String> unread) {
+    /** The {@link Partition#leader} of a partition that has none. */
+    public static final int NO_LEADER = -1;
+
+    /**
+     * A broker with its own report, which is empty if it is down or did not answer.
+     *
+     * @param storeProblem why its last call to the object store failed
+     */
+    public record Broker(
+            int id,
+            HostPort address,
+            boolean alive,
+            List<Disk> disks,
+            List<DescribeReplicasResponse.Replica> replicas,
+            @Nullable String storeProblem) {}
+
+    /** A log directory. The sizes are those of its file system, in bytes, and -1 if unknown. */
+    public record Disk(String path, boolean failed, long totalBytes, long freeBytes) {}
+
+    /**
+     * A Raft group. The lists hold broker ids.
+     *
+     * @param name such as {@code orders-0}
+     * @param replicas including those that a move adds or removes
+     * @param minInSync the topic's {@code min.insync.replicas}, capped at the replication factor
+     */
+    public record Partition(
+            String name,
+            int leader,
+            List<Integer> replicas,
+            List<Integer> inSync,
+            List<Integer> adding,
+            List<Integer> removing,
+            int minInSync) {
+        /** The replicas before the move in progress, if any. */
+        public List<Integer> current() {
+            return replicas.stream().filter(id -> !adding.contains(id)).toList();
+        }
+
+        /** The replicas after the move in progress, if any. */
+        public List<Integer> target() {
+            return replicas.stream().filter(id -> !removing.contains(id)).toList();
+        }
+    }
+
+    /** The metadata's group, then all partitions. */
+    public Stream<Partition> groups() {
+        return Stream.concat(Stream.of(metadata), partitions.stream());
+    }
+}

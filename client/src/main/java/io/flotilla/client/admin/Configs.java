@@ -1,0 +1,107 @@
+package io.flotilla.client.admin;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.DescribeConfigsRequest;
+import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and changes the settings of topics, groups and brokers. Failures are {@link ClientException}s. For one thread. */
+@NullMarked
+public final class Configs {
+    private static final byte SET = 0;
+    private static final byte DELETE = 1;
+
+    private final KafkaClient client;
+
+    public Configs(KafkaClient client) {
+        this.client = client;
+    }
+
+    /** What has settings. */
+    public enum Resource {
+        TOPIC("topic", 2, 1),
+        GROUP("group", 32, 8),
+        BROKER("broker", 4, 2),
+        /** Its name is empty. */
+        ALL_BROKERS("all brokers", 4, 3);
+
+        private final String word;
+        private final byte code;
+
+        /** The config source of a value that was set on the resource itself. */
+        private final byte ownSource;
+
+        Resource(String word, int code, int ownSource) {
+            this.word = word;
+            this.code = (byte) code;
+            this.ownSource = (byte) ownSource;
+        }
+    }
+
+    /**
+     * A setting with its effective value.
+     *
+     * @param value null if it has none, or is secret
+     * @param own whether it was set on this topic or group; otherwise it is a default
+     */
+    public record Setting(String name, @Nullable String value, boolean own) {}
+
+    /**
+     * Settings that change together or not at all.
+     *
+     * @param reset the names of those that go back to their defaults
+     */
+    public record Change(Map<String, String> set, List<String> reset) {
+        public boolean isEmpty() {
+            return set.isEmpty() && reset.isEmpty();
+        }
+    }
+
+    /** Returns all settings, ordered by name. */
+    public List<Setting> describe(Resource type, String name) {
+        DescribeConfigsRequest request = DescribeConfigsRequest.builder()
+                .resources(List.of(new DescribeConfigsRequest.Resource(type.code, name, null)))
+                .build();
+        return client.retrying(() -> {
+            DescribeConfigsResponse.Resource result = client.call(request, DescribeConfigsResponse.class)
+                    .results()
+                    .get(0);
+            ClientException.check(
+                    result.errorCode(),
+                    "reading the configuration of " + type.word + " " + name,
+                    result.errorMessage());
+            return result.configs().stream()
+                    .map(config -> new Setting(config.name(), config.value(), config.configSource() == type.ownSource))
+                    .sorted(Comparator.comparing(Setting::name))
+                    .toList();
+        });
+    }
+
+    public void alter(Resource type, String name, Change change) {
+        alter(type, name, change, false);
+    }
+
+    void alter(Resource type, String name, Change change, boolean validateOnly) {
+        List<IncrementalAlterConfigsRequest.Config> configs = new ArrayList<>();
+        change.set().forEach((key, value) -> configs.add(new IncrementalAlterConfigsRequest.Config(key, SET, value)));
+        change.reset().forEach(key -> configs.add(new IncrementalAlterConfigsRequest.Config(key, DELETE, null)));
+        IncrementalAlterConfigsRequest request = new IncrementalAlterConfigsRequest(
+                List.of(new IncrementalAlterConfigsRequest.Resource(type.code, name, configs)), validateOnly);
+        client.retry(() -> {
+            IncrementalAlterConfigsResponse.Resource result = client.call(
+                            request, IncrementalAlterConfigsResponse.class)
+                    .responses()
+                    .get(0);
+            ClientException.check(
+                    result.errorCode(), ("configuring " + type.word + " " + name).strip(), result.errorMessage());
+        });
+    }
+}

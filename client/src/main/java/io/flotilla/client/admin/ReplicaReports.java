@@ -1,0 +1,124 @@
+package io.flotilla.client.admin;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.BrokerConnection;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeClusterRequest;
+import io.flotilla.wire.message.DescribeClusterResponse;
+import io.flotilla.wire.message.DescribeReplicasRequest;
+import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What every broker of the cluster, dead ones included, has to say about replicas. */
+public final class ReplicaReports {
+    private final KafkaClient client;
+
+    public ReplicaReports(KafkaClient client) {
+        this.client = client;
+    }
+
+    /** What became of asking one broker. */
+    public sealed interface Report {
+        /** It answered. */
+        record Answered(DescribeReplicasResponse response) implements Report {}
+
+        /** It did not, or not in a way that is understood. */
+        record Unreachable(String why) implements Report {}
+    }
+
+    /** Asks all brokers about one partition. */
+    public SortedMap<Integer, Report> ask(String topic, int partition) {
+        return ask(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))));
+    }
+
+    /** Like {@link #ask(String, int)}, but does not wait for brokers that the cluster considers down. */
+    public SortedMap<Integer, Report> askLive(String topic, int partition) {
+        DescribeReplicasRequest request =
+                new DescribeReplicasRequest(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))));
+        SortedMap<Integer, Report> reports = new TreeMap<>();
+        for (DescribeClusterResponse.Broker broker : registered()) {
+            int id = broker.brokerId();
+            reports.put(
+                    id,
+                    broker.isFenced()
+                            ? new Report.Unreachable("the cluster considers it down")
+                            : ask(id, new HostPort(broker.host(), broker.port()), request));
+        }
+        return reports;
+    }
+
+    /** Asks all brokers about all replicas they have. */
+    public SortedMap<Integer, Report> askAll() {
+        return ask((List<DescribeReplicasRequest.Topic>) null);
+    }
+
+    private SortedMap<Integer, Report> ask(List<DescribeReplicasRequest.Topic> topics) {
+        DescribeReplicasRequest request = new DescribeReplicasRequest(topics);
+        SortedMap<Integer, Report> reports = new TreeMap<>();
+        brokers().forEach((id, address) -> reports.put(id, ask(id, address, request)));
+        return reports;
+    }
+
+    /** The address of every registered broker, alive or not. */
+    public SortedMap<Integer, HostPort> brokers() {
+        SortedMap<Integer, HostPort> brokers = new TreeMap<>();
+        registered().forEach(broker -> brokers.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
+        return brokers;
+    }
+
+    private List<DescribeClusterResponse.Broker> registered() {
+        DescribeClusterRequest request = DescribeClusterRequest.builder()
+                .endpointType((byte) 1)
+                .includeFencedBrokers(true)
+                .build();
+        DescribeClusterResponse response = client.call(request, DescribeClusterResponse.class);
+        ClientException.check(response.errorCode(), "asking for the brokers", response.errorMessage());
+        return response.brokers();
+    }
+
+    /**
+     * Makes a broker's replica the only voter of its group, unsafely.
+     *
+     * @param seen the replica as it was when somebody decided this; refused if it has changed since
+     * @return the term in which it leads now, and the end of what it serves
+     */
+    public ForceReplicaResponse force(int broker, DescribeReplicasResponse.Replica seen) {
+        ForceReplicaRequest request = ForceReplicaRequest.builder()
+                .topicId(seen.topicId())
+                .partition(seen.partition())
+                .term(seen.term())
+                .lastIndex(seen.lastIndex())
+                .build();
+        HostPort address = brokers().get(broker);
+        if (address == null) {
+            throw ClientException.network("broker " + broker + " is not known");
+        }
+        try (BrokerConnection connection = client.open(address, client.timeoutMs())) {
+            ForceReplicaResponse response = connection.call(request, ForceReplicaResponse.class, client.timeoutMs());
+            ClientException.check(
+                    response.errorCode(),
+                    "recovering %s-%d on broker %d".formatted(seen.topic(), seen.partition(), broker),
+                    response.errorMessage());
+            return response;
+        }
+    }
+
+    private Report ask(int id, HostPort address, DescribeReplicasRequest request) {
+        try {
+            DescribeReplicasResponse response = client.probe(id, address, request, DescribeReplicasResponse.class);
+            ClientException.check(response.errorCode(), "asking " + address, null);
+            return new Report.Answered(response);
+        } catch (ClientException e) {
+            if (e.isDenial()) {
+                // The broker is there: reporting it as unreachable would suggest a recovery.
+                throw e;
+            }
+            return new Report.Unreachable(e.getMessage());
+        }
+    }
+}

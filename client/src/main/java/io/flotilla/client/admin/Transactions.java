@@ -1,0 +1,237 @@
+package io.flotilla.client.admin;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Partial;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeProducersRequest;
+import io.flotilla.wire.message.DescribeProducersResponse;
+import io.flotilla.wire.message.DescribeTransactionsRequest;
+import io.flotilla.wire.message.DescribeTransactionsResponse;
+import io.flotilla.wire.message.InitProducerIdRequest;
+import io.flotilla.wire.message.InitProducerIdResponse;
+import io.flotilla.wire.message.ListTransactionsRequest;
+import io.flotilla.wire.message.ListTransactionsResponse;
+import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.WriteTxnMarkersRequest;
+import io.flotilla.wire.message.WriteTxnMarkersResponse;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Lists, describes and aborts transactions. Every method throws {@link ClientException} when it fails. For one thread. */
+@NullMarked
+public final class Transactions {
+    /** The state of a transaction that has written and is not decided. */
+    public static final String ONGOING = "Ongoing";
+
+    /** Kafka's names of the states that a transactional id can be listed in. */
+    public static final List<String> STATES = List.of(
+            "Empty", ONGOING, "PrepareCommit", "PrepareAbort", "PrepareEpochFence", "CompleteCommit", "CompleteAbort");
+
+    private static final Set<String> ENDED = Set.of("Empty", "CompleteCommit", "CompleteAbort");
+
+    private final KafkaClient client;
+
+    public Transactions(KafkaClient client) {
+        this.client = client;
+    }
+
+    /** A transactional id in a listing; {@code coordinator} is a broker id. */
+    public record Listed(String id, String state, long producerId, int coordinator) {}
+
+    /**
+     * A transactional id as its coordinator knows it.
+     *
+     * @param startTimeMs when the latest transaction began, in milliseconds since the epoch; negative if none has
+     * @param partitions those that still need the transaction's marker, sorted
+     */
+    public record Transaction(
+            String id,
+            String state,
+            long producerId,
+            short producerEpoch,
+            int coordinator,
+            int timeoutMs,
+            long startTimeMs,
+            List<TopicPartition> partitions) {
+        /** Whether a transaction has begun, and not all of its markers are written. */
+        public boolean isOpen() {
+            return !ENDED.contains(state);
+        }
+    }
+
+    /** A transaction that has records, but no marker, in one partition. */
+    public record Open(long startOffset, long producerId, short producerEpoch, int coordinatorEpoch) {}
+
+    /** Lists the transactional ids of all brokers, sorted. An empty filter matches all. */
+    public List<Listed> list(List<String> states, List<Long> producerIds) {
+        ListTransactionsRequest request = ListTransactionsRequest.builder()
+                .stateFilters(states)
+                .producerIdFilters(producerIds)
+                .build();
+        return client.retrying(() -> client.metadata(List.of(), false).brokers().stream()
+                .flatMap(broker -> list(broker.nodeId(), request).stream())
+                .sorted(Comparator.comparing(Listed::id))
+                .toList());
+    }
+
+    private List<Listed> list(int broker, ListTransactionsRequest request) {
+        ListTransactionsResponse response = client.call(broker, request, ListTransactionsResponse.class);
+        ClientException.check(response.errorCode(), "listing the transactions of broker " + broker, null);
+        return response.transactionStates().stream()
+                .map(one -> new Listed(one.transactionalId(), one.transactionState(), one.producerId(), broker))
+                .toList();
+    }
+
+    /** Describes the open transactions, oldest first, with two requests to each broker. Does not wait for brokers that are down. */
+    public Partial<Transaction> describeOpen() {
+        ListTransactionsRequest request = ListTransactionsRequest.builder()
+                .stateFilters(
+                        STATES.stream().filter(state -> !ENDED.contains(state)).toList())
+                .build();
+        return Partial.fromCoordinators(client, "__transaction_state", broker -> {
+                    List<String> ids =
+                            list(broker, request).stream().map(Listed::id).toList();
+                    return describe(broker, ids).stream()
+                            .filter(Transaction::isOpen)
+                            .toList();
+                })
+                .sorted(Comparator.comparingLong(Transaction::startTimeMs));
+    }
+
+    /** Describes a transactional id; empty if the coordinator does not know it. */
+    public Optional<Transaction> describe(String id) {
+        return client.retrying(() -> describe(client.transactionCoordinator(id), List.of(id)).stream()
+                .findFirst());
+    }
+
+    private List<Transaction> describe(int coordinator, List<String> ids) {
+        if (ids.isEmpty()) {
+            return List.of();
+        }
+        DescribeTransactionsRequest request =
+                DescribeTransactionsRequest.builder().transactionalIds(ids).build();
+        return client.call(coordinator, request, DescribeTransactionsResponse.class).transactionStates().stream()
+                .filter(found -> found.errorCode() != ErrorCode.TRANSACTIONAL_ID_NOT_FOUND.code())
+                .map(found -> transaction(found, coordinator))
+                .toList();
+    }
+
+    private static Transaction transaction(DescribeTransactionsResponse.Transaction found, int coordinator) {
+        ClientException.check(found.errorCode(), "describing transactional id " + found.transactionalId(), null);
+        List<TopicPartition> partitions = found.topics().stream()
+                .flatMap(topic -> TopicPartition.all(topic.topic(), topic.partitions()))
+                .sorted()
+                .toList();
+        return new Transaction(
+                found.transactionalId(),
+                found.transactionState(),
+                found.producerId(),
+                found.producerEpoch(),
+                coordinator,
+                found.transactionTimeoutMs(),
+                found.transactionStartTimeMs(),
+                partitions);
+    }
+
+    /** Raises the epoch of a transactional id, which fences its producer and aborts its ongoing transaction. */
+    public void fence(Transaction transaction) {
+        InitProducerIdRequest request = InitProducerIdRequest.builder()
+                .transactionalId(transaction.id())
+                .transactionTimeoutMs(transaction.timeoutMs())
+                .build();
+        client.retrying(() -> {
+            InitProducerIdResponse response =
+                    client.call(client.transactionCoordinator(transaction.id()), request, InitProducerIdResponse.class);
+            ClientException.check(response.errorCode(), "fencing the producer of " + transaction.id(), null);
+            return response;
+        });
+    }
+
+    /** Lists the transactions that are open at a partition's leader, oldest first. */
+    public List<Open> open(TopicPartition partition) {
+        DescribeProducersRequest request = DescribeProducersRequest.builder()
+                .topics(List.of(DescribeProducersRequest.Topic.builder()
+                        .name(partition.topic())
+                        .partitionIndexes(List.of(partition.partition()))
+                        .build()))
+                .build();
+        return client.retrying(() -> {
+            DescribeProducersResponse.Partition found = client.call(
+                            leader(partition), request, DescribeProducersResponse.class)
+                    .topics()
+                    .get(0)
+                    .partitions()
+                    .get(0);
+            ClientException.check(found.errorCode(), "describing the producers of " + partition, found.errorMessage());
+            return found.activeProducers().stream()
+                    .filter(producer -> producer.currentTxnStartOffset() >= 0)
+                    .map(producer -> new Open(
+                            producer.currentTxnStartOffset(),
+                            producer.producerId(),
+                            (short) producer.producerEpoch(),
+                            producer.coordinatorEpoch()))
+                    .sorted(Comparator.comparingLong(Open::startOffset))
+                    .toList();
+        });
+    }
+
+    /** Finds the transactional id whose coordinator will still end a producer's transaction in a partition. */
+    public Optional<Transaction> owner(TopicPartition partition, long producerId) {
+        return list(List.of(), List.of(producerId)).stream()
+                .flatMap(listed -> describe(listed.id()).stream())
+                .filter(found -> found.isOpen() && found.partitions().contains(partition))
+                .findFirst();
+    }
+
+    /** Writes an abort marker to one partition, without the coordinator. */
+    public void writeAbortMarker(TopicPartition partition, Open open) {
+        WriteTxnMarkersRequest request = WriteTxnMarkersRequest.builder()
+                .markers(List.of(WriteTxnMarkersRequest.Marker.builder()
+                        .producerId(open.producerId())
+                        .producerEpoch(open.producerEpoch())
+                        .transactionResult(false)
+                        .coordinatorEpoch(Math.max(0, open.coordinatorEpoch()))
+                        .topics(List.of(WriteTxnMarkersRequest.Topic.builder()
+                                .name(partition.topic())
+                                .partitionIndexes(List.of(partition.partition()))
+                                .build()))
+                        .build()))
+                .build();
+        client.retrying(() -> {
+            WriteTxnMarkersResponse response = client.call(leader(partition), request, WriteTxnMarkersResponse.class);
+            short code = response.markers()
+                    .get(0)
+                    .topics()
+                    .get(0)
+                    .partitions()
+                    .get(0)
+                    .errorCode();
+            ClientException.check(code, "writing an abort marker to " + partition, null);
+            return response;
+        });
+    }
+
+    private int leader(TopicPartition partition) {
+        List<MetadataResponse.Partition> all =
+                new Topics(client).describe(partition.topic()).partitions();
+        int leader = all.stream()
+                .filter(one -> one.partitionIndex() == partition.partition())
+                .findFirst()
+                .orElseThrow(() -> ClientException.fatal("%s has no partition %d; it has %d, counted from 0"
+                        .formatted(partition.topic(), partition.partition(), all.size())))
+                .leaderId();
+        if (leader < 0) {
+            throw ClientException.of(
+                    ErrorCode.LEADER_NOT_AVAILABLE,
+                    "looking for the leader of " + partition,
+                    "it has none; `flotilla partition explain " + partition + "` says why");
+        }
+        return leader;
+    }
+}

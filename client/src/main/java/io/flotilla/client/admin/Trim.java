@@ -1,0 +1,77 @@
+package io.flotilla.client.admin;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Offsets;
+import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DeleteRecordsRequest;
+import io.flotilla.wire.message.DeleteRecordsResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The deletion of partitions' oldest records: planned, but not yet done. Failures are {@link ClientException}s. For one thread. */
+@NullMarked
+public final class Trim {
+    private final KafkaClient client;
+    private final SortedMap<TopicPartition, Step> steps = new TreeMap<>();
+
+    /** A partition's first offset now and afterwards; the second is never lower. */
+    public record Step(TopicPartition partition, long start, long newStart) {}
+
+    private Trim(KafkaClient client) {
+        this.client = client;
+    }
+
+    /** Plans to delete all records before a position. Fails for an offset beyond the end of a partition. */
+    public static Trim plan(KafkaClient client, Collection<TopicPartition> partitions, Position before) {
+        Offsets offsets = new Offsets(client);
+        SortedMap<TopicPartition, Long> targets = offsets.at(partitions, before);
+        Trim trim = new Trim(client);
+        offsets.at(partitions, new Position.Start())
+                .forEach((partition, start) -> trim.steps.put(
+                        partition, new Step(partition, start, targets.merge(partition, start, Math::max))));
+        if (before instanceof Position.Offset) {
+            offsets.checkRange(targets);
+        }
+        return trim;
+    }
+
+    public List<Step> steps() {
+        return List.copyOf(steps.values());
+    }
+
+    /** Deletes the records for good. */
+    public void apply() {
+        client.retry(() -> TopicDirectory.covering(client, steps.keySet())
+                .byLeader(steps.keySet())
+                .forEach(this::delete));
+    }
+
+    private void delete(int leader, List<TopicPartition> partitions) {
+        DeleteRecordsRequest request = new DeleteRecordsRequest(
+                TopicPartition.nest(
+                        partitions,
+                        partition -> new DeleteRecordsRequest.Partition(
+                                partition.partition(),
+                                Objects.requireNonNull(steps.get(partition)).newStart()),
+                        DeleteRecordsRequest.Topic::new),
+                client.timeoutMs());
+        for (var topic :
+                client.call(leader, request, DeleteRecordsResponse.class).topics()) {
+            for (var partition : topic.partitions()) {
+                boolean compacted = partition.errorCode() == ErrorCode.POLICY_VIOLATION.code();
+                ClientException.check(
+                        partition.errorCode(),
+                        "trimming " + topic.name() + "-" + partition.partitionIndex(),
+                        compacted ? "the topic's cleanup.policy must include delete" : null);
+            }
+        }
+    }
+}

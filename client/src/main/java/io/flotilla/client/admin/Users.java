@@ -1,0 +1,86 @@
+package io.flotilla.client.admin;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;
+import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Upsertion;
+import io.flotilla.wire.message.AlterUserScramCredentialsResponse;
+import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
+import io.flotilla.wire.message.DescribeUserScramCredentialsResponse;
+import io.flotilla.wire.sasl.ScramMechanism;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** Manages SCRAM users. Kafka lets a request name a user only once, so each mechanism takes its own. Failures are {@link ClientException}s. */
+@NullMarked
+public final class Users {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final KafkaClient client;
+
+    public Users(KafkaClient client) {
+        this.client = client;
+    }
+
+    /** Returns the mechanisms of each user, by name. */
+    public SortedMap<String, List<ScramMechanism>> list() {
+        return client.retrying(() -> {
+            DescribeUserScramCredentialsResponse response = client.call(
+                    new DescribeUserScramCredentialsRequest(List.of()), DescribeUserScramCredentialsResponse.class);
+            ClientException.check(response.errorCode(), "listing users", response.errorMessage());
+            SortedMap<String, List<ScramMechanism>> users = new TreeMap<>();
+            for (DescribeUserScramCredentialsResponse.Result user : response.results()) {
+                users.put(
+                        user.user(),
+                        user.credentialInfos().stream()
+                                .flatMap(info -> ScramMechanism.ofType(info.mechanism()).stream())
+                                .sorted()
+                                .toList());
+            }
+            return users;
+        });
+    }
+
+    /** Creates or replaces a user's credentials for all mechanisms. The password itself is not sent. */
+    public void setPassword(String name, String password) {
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            int iterations = ScramMechanism.MIN_ITERATIONS;
+            byte[] random = new byte[mechanism.keyBytes()];
+            RANDOM.nextBytes(random);
+            byte[] salt = ScramMechanism.salt(random);
+            Upsertion upsertion = new Upsertion(
+                    name, mechanism.type(), iterations, salt, mechanism.saltedPassword(password, salt, iterations));
+            alter(new AlterUserScramCredentialsRequest(List.of(), List.of(upsertion)), "creating user " + name);
+        }
+    }
+
+    /** Deletes all credentials of a user, and returns whether there were any. */
+    public boolean delete(String name) {
+        boolean found = false;
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            List<Deletion> deletions = List.of(new Deletion(name, mechanism.type()));
+            try {
+                alter(new AlterUserScramCredentialsRequest(deletions, List.of()), "deleting user " + name);
+                found = true;
+            } catch (ClientException e) {
+                if (e.error() != ErrorCode.RESOURCE_NOT_FOUND) {
+                    throw e;
+                }
+            }
+        }
+        return found;
+    }
+
+    private void alter(AlterUserScramCredentialsRequest request, String doing) {
+        client.retrying(() -> {
+            AlterUserScramCredentialsResponse response = client.call(request, AlterUserScramCredentialsResponse.class);
+            response.results().forEach(each -> ClientException.check(each.errorCode(), doing, each.errorMessage()));
+            return response;
+        });
+    }
+}

@@ -1,0 +1,316 @@
+package io.flotilla.client.connection;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.ClientException;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.Frames;
+import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.AddressTicketRequest;
+import io.flotilla.wire.message.AddressTicketResponse;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiVersionsRequest;
+import io.flotilla.wire.message.ApiVersionsResponse;
+import io.flotilla.wire.message.MalformedMessageException;
+import io.flotilla.wire.message.ResponseHeader;
+import io.flotilla.wire.message.SaslHandshakeRequest;
+import io.flotilla.wire.message.SaslHandshakeResponse;
+import io.flotilla.wire.message.UnwritableMessageException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One connection to one broker, one request at a time, each in the highest version that both sides know. For one thread.
+ * After a {@link ClientException} that is a network error the connection is of no more use.
+ */
+public final class BrokerConnection implements AutoCloseable {
+    private static final int CONNECT_TIMEOUT_MS = 3_000;
+
+    /** Brokers that support this format version answer AddressTicket; older ones would close the connection. */
+    private static final int FIRST_WITH_TICKETS = 4;
+
+    private final HostPort address;
+    private final Socket socket;
+    private final DataInputStream in;
+    private final OutputStream out;
+    private final Map<ApiKey, Short> versions = new EnumMap<>(ApiKey.class);
+    private final ClientProfile profile;
+    private final ClientSecurity security;
+    private final long openedNanos = System.nanoTime();
+    private int correlationId;
+
+    /** How long after opening the connection may start requests: less than its SASL session lasts (KIP-368). */
+    private long usableNanos = Long.MAX_VALUE;
+
+    /** Whether the broker has answered anything but ApiVersions, which needs no login. */
+    private boolean served;
+
+    private BrokerConnection(HostPort address, Socket socket, ClientProfile profile) throws IOException {
+        this.profile = profile;
+        this.security = profile.security();
+        this.address = address;
+        this.socket = socket;
+        this.in = new DataInputStream(socket.getInputStream());
+        this.out = socket.getOutputStream();
+    }
+
+    /** Connects, learns which APIs the broker offers, and authenticates. */
+    static BrokerConnection open(HostPort address, ClientProfile profile, int timeoutMs) {
+        ClientSecurity security = profile.security();
+        Socket socket = new Socket();
+        try {
+            socket.connect(
+                    new InetSocketAddress(address.host(), address.port()), Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
+            socket.setTcpNoDelay(true);
+            Socket secured =
+                    security.tls() == null ? socket : TlsSockets.handshake(socket, address, security.tls(), timeoutMs);
+            BrokerConnection connection = new BrokerConnection(address, secured, profile);
+            ApiVersionsResponse offered = connection.negotiate(timeoutMs);
+            if (profile.relay() != null) {
+                connection.relay(profile.relay(), offered, timeoutMs);
+            }
+            if (security.login() != null) {
+                long lifetimeMs = new SaslLogin(connection, address, security.login(), timeoutMs).run();
+                if (lifetimeMs > 0) {
+                    connection.usableNanos = TimeUnit.MILLISECONDS.toNanos(lifetimeMs) / 4 * 3;
+                }
+            }
+            return connection;
+        } catch (UnknownHostException e) {
+            closeQuietly(socket);
+            throw ClientException.network("cannot connect to " + address + ": there is no host of that name");
+        } catch (IOException e) {
+            closeQuietly(socket);
+            throw ClientException.network("cannot connect to " + address + ": " + e.getMessage());
+        } catch (RuntimeException e) {
+            closeQuietly(socket);
+            throw e;
+        }
+    }
+
+    private ApiVersionsResponse negotiate(int timeoutMs) {
+        ApiVersionsRequest request = ApiVersionsRequest.builder()
+                .clientSoftwareName(profile.clientId())
+                .clientSoftwareVersion("1")
+                .build();
+        short version = ApiKey.API_VERSIONS.highestVersion();
+        ByteBuf body = exchange(request, version, timeoutMs, Integer.MAX_VALUE);
+        // Every version begins with the error code, and a broker that knows only older ones answers in version 0
+        // (KIP-511).
+        if (body.getShort(body.readerIndex()) == ErrorCode.UNSUPPORTED_VERSION.code()) {
+            version = 0;
+            body = exchange(request, version, timeoutMs, Integer.MAX_VALUE);
+        }
+        ApiVersionsResponse response = (ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, version);
+        ClientException.check(response.errorCode(), "asking " + address + " for its versions", null);
+        for (ApiVersionsResponse.ApiVersion offered : response.apiKeys()) {
+            ApiKey.of(offered.apiKey()).ifPresent(api -> {
+                short highest = (short) Math.min(offered.maxVersion(), api.highestVersion());
+                if (highest >= Math.max(offered.minVersion(), api.lowestVersion())) {
+                    versions.put(api, highest);
+                }
+            });
+        }
+        return response;
+    }
+
+    /** Comes before the login, so that the broker records a failed one with the relayed address too. */
+    private void relay(Relay relay, ApiVersionsResponse offered, int timeoutMs) {
+        if (offered.supportedFeatures().stream()
+                .noneMatch(feature ->
+                        feature.name().equals("flotilla.version") && feature.maxVersion() >= FIRST_WITH_TICKETS)) {
+            if (relay.allowsOlderBrokers()) {
+                return;
+            }
+            throw lost(
+                    "its release cannot apply ACLs by host to the browser's address; upgrade it, or use the command line");
+        }
+        AddressTicketResponse ticket = call(new AddressTicketRequest(), AddressTicketResponse.class, timeoutMs);
+        try {
+            relay.vouch(ticket, timeoutMs)
+                    .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            throw lost("it did not get the browser's address: "
+                    + Objects.requireNonNullElse(e.getCause().getMessage(), "no answer"));
+        }
+    }
+
+    /** False once the connection was lost or closed. Closes one whose session is about to end, so that the caller logs in again. */
+    public boolean isOpen() {
+        if (System.nanoTime() - openedNanos > usableNanos) {
+            close();
+        }
+        return !socket.isClosed();
+    }
+
+    /** Sends a request and waits for its answer, at most {@code timeoutMs}. */
+    public <R extends ApiMessage> R call(ApiMessage request, Class<R> responseType, int timeoutMs) {
+        return callClipped(request, responseType, timeoutMs, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #call}, but reads a response of more than {@code maxBytes} as a {@link ClippedFrame}, and then closes. */
+    <R extends ApiMessage> R callClipped(ApiMessage request, Class<R> responseType, int timeoutMs, int maxBytes) {
+        ApiKey api = apiOf(request);
+        short version = versionOf(api);
+        return responseType.cast(read(api, exchange(request, version, timeoutMs, maxBytes), version));
+    }
+
+    /** Sends a request that has no answer: a produce with acks=0. */
+    void send(ApiMessage request) {
+        write(request, versionOf(apiOf(request)));
+    }
+
+    boolean offers(ApiKey api) {
+        return versions.containsKey(api);
+    }
+
+    private short versionOf(ApiKey api) {
+        // Brokers do not announce what only Flotilla knows.
+        Short version = api.isPrivate() ? Short.valueOf(api.highestVersion()) : versions.get(api);
+        if (version == null) {
+            throw ClientException.fatal(
+                    address + " does not offer " + api.title() + " in a version that is known here");
+        }
+        return version;
+    }
+
+    private ByteBuf exchange(ApiMessage request, short version, int timeoutMs, int maxBytes) {
+        int sent = write(request, version);
+        try {
+            socket.setSoTimeout(timeoutMs);
+            int length = in.readInt();
+            boolean tooLarge = length <= maxBytes && length > profile.maxResponseBytes();
+            if (served && tooLarge) {
+                close();
+                throw ClientException.fatal("the response of %s has %s, and %s reads at most %s"
+                        .formatted(
+                                address,
+                                Amounts.bytes(length),
+                                profile.clientId(),
+                                Amounts.bytes(profile.maxResponseBytes())));
+            }
+            if (length < 0 || tooLarge) {
+                throw new IOException("a response of " + length + " bytes");
+            }
+            ByteBuf frame = length > maxBytes ? readClipped(length) : readFully(length);
+            int received = ResponseHeader.read(frame, apiOf(request).responseHeaderVersion(version))
+                    .correlationId();
+            if (received != sent) {
+                throw new IOException("response " + received + " to request " + sent);
+            }
+            served |= apiOf(request) != ApiKey.API_VERSIONS;
+            return frame;
+        } catch (SocketTimeoutException e) {
+            throw lost("no answer in " + timeoutMs + " ms");
+        } catch (IOException | MalformedMessageException e) {
+            throw broken(e, apiOf(request));
+        }
+    }
+
+    private ByteBuf readFully(int length) throws IOException {
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return Unpooled.wrappedBuffer(bytes);
+    }
+
+    /** Closing spares the broker from sending the rest. */
+    private ByteBuf readClipped(int length) throws IOException {
+        ByteBuf head = readFully(Math.min(length, ClippedFrame.HEAD_BYTES));
+        close();
+        return ClippedFrame.of(head, length);
+    }
+
+    private int write(ApiMessage request, short version) {
+        int id = correlationId++;
+        ByteBuf frame;
+        try {
+            frame = Frames.encodeRequest(UnpooledByteBufAllocator.DEFAULT, request, version, id, profile.clientId());
+        } catch (UnwritableMessageException e) {
+            throw ClientException.fatal(address + " is too old: " + e.getMessage());
+        }
+        try {
+            frame.readBytes(out, frame.readableBytes());
+            return id;
+        } catch (IOException e) {
+            throw broken(e, apiOf(request));
+        } finally {
+            frame.release();
+        }
+    }
+
+    private static ApiMessage read(ApiKey api, ByteBuf body, short version) {
+        return api.readResponse(body, version);
+    }
+
+    /** A secured listener just closes the connection of a client with the wrong protocol, so this looks for the cause. */
+    private ClientException broken(Exception cause, ApiKey api) {
+        close();
+        String why = cause.getMessage() == null ? "the connection was closed" : cause.getMessage();
+        if (served) {
+            return lost(why);
+        }
+        if (api == ApiKey.API_VERSIONS) {
+            String hint = security.tls() == null
+                    ? "; if this listener uses TLS, give --command-config a file with security.protocol=SSL or SASL_SSL"
+                    : "; if this listener requires a client certificate, set ssl.keystore.location";
+            return TlsSockets.refusal(address, cause).orElseGet(() -> lost(why + hint));
+        }
+        List<String> mechanisms = api == ApiKey.SASL_HANDSHAKE ? List.of() : requiredMechanisms();
+        if (mechanisms.isEmpty()) {
+            return lost(why);
+        }
+        return ClientException.authentication("%s requires a login by %s; give --command-config a file with"
+                        .formatted(address, String.join(" or ", mechanisms))
+                + " security.protocol=SASL_" + security.protocol() + ", sasl.mechanism and sasl.jaas.config");
+    }
+
+    /** Asks on a new connection which SASL mechanisms the listener has, if this client has no login. */
+    private List<String> requiredMechanisms() {
+        if (security.login() != null || !versions.containsKey(ApiKey.SASL_HANDSHAKE)) {
+            return List.of();
+        }
+        try (BrokerConnection probe = open(address, profile, CONNECT_TIMEOUT_MS)) {
+            return probe.call(new SaslHandshakeRequest("PLAIN"), SaslHandshakeResponse.class, CONNECT_TIMEOUT_MS)
+                    .mechanisms();
+        } catch (ClientException e) {
+            return List.of();
+        }
+    }
+
+    private ClientException lost(String why) {
+        close();
+        return ClientException.network("talking to " + address + ": " + why);
+    }
+
+    private static ApiKey apiOf(ApiMessage request) {
+        return ApiKey.of(request.apiKey()).orElseThrow();
+    }
+
+    @Override
+    public void close() {
+        closeQuietly(socket);
+    }
+
+    private static void closeQuietly(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // Nothing was left to lose.
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.flotilla.client.connection;
+
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a client secures each of its connections. Immutable.
+ *
+ * @param tls null for no encryption
+ * @param login null for no SASL
+ */
+@NullMarked
+public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
+    public static final ClientSecurity PLAINTEXT = new ClientSecurity(null, null);
+
+    /**
+     * The settings of TLS.
+     *
+     * @param context the trusted authorities, and the client's certificate if it has one
+     * @param verifiesHostName whether a broker's certificate must name the host that the client dialed
+     * @param versions the versions of TLS to offer; empty for the context's
+     * @param suites the cipher suites to offer; empty for the context's
+     */
+    public record Tls(SSLContext context, boolean verifiesHostName, List<String> versions, List<String> suites) {
+        public Tls(SSLContext context, boolean verifiesHostName) {
+            this(context, verifiesHostName, List.of(), List.of());
+        }
+
+        /** Returns the parameters for one connection. */
+        public SSLParameters parameters() {
+            SSLParameters parameters = context.getDefaultSSLParameters();
+            if (verifiesHostName) {
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            }
+            if (!versions.isEmpty()) {
+                parameters.setProtocols(versions.toArray(String[]::new));
+            }
+            if (!suites.isEmpty()) {
+                parameters.setCipherSuites(suites.toArray(String[]::new));
+            }
+            return parameters;
+        }
+    }
+
+    /**
+     * The credentials for SASL.
+     *
+     * @param mechanism PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
+     */
+    public record Login(String mechanism, String user, String password) {
+        @Override
+        public String toString() {
+            return user + " by " + mechanism;
+        }
+    }
+
+    /** Returns the value of {@code security.protocol}. */
+    public String protocol() {
+        return (login == null ? "" : "SASL_") + (tls == null ? "PLAINTEXT" : "SSL");
+    }
+}

@@ -1,0 +1,79 @@
+package io.flotilla.client.connection;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.SaslAuthenticateRequest;
+import io.flotilla.wire.message.SaslAuthenticateResponse;
+import io.flotilla.wire.message.SaslHandshakeRequest;
+import io.flotilla.wire.message.SaslHandshakeResponse;
+import io.flotilla.wire.sasl.ScramMechanism;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/** One SASL login on a new connection. */
+@NullMarked
+final class SaslLogin {
+    private final BrokerConnection connection;
+    private final HostPort address;
+    private final ClientSecurity.Login login;
+    private final int timeoutMs;
+    private long lifetimeMs;
+
+    SaslLogin(BrokerConnection connection, HostPort address, ClientSecurity.Login login, int timeoutMs) {
+        this.connection = connection;
+        this.address = address;
+        this.login = login;
+        this.timeoutMs = timeoutMs;
+    }
+
+    /** Logs in, and returns the session's lifetime in milliseconds; 0 means unlimited. */
+    long run() {
+        handshake();
+        Optional<ScramMechanism> scram = ScramMechanism.ofName(login.mechanism());
+        if (scram.isEmpty()) {
+            exchange("\0" + login.user() + "\0" + login.password());
+            return lifetimeMs;
+        }
+        ScramClient client = new ScramClient(
+                scram.get(), login.user(), login.password(), UUID.randomUUID().toString());
+        try {
+            client.verify(exchange(client.proof(exchange(client.first()))));
+        } catch (IllegalArgumentException e) {
+            throw refused(e.getMessage() + "; this may not be the broker that you meant");
+        }
+        return lifetimeMs;
+    }
+
+    private void handshake() {
+        SaslHandshakeResponse response =
+                connection.call(new SaslHandshakeRequest(login.mechanism()), SaslHandshakeResponse.class, timeoutMs);
+        if (response.errorCode() == ErrorCode.NONE.code()) {
+            return;
+        }
+        throw refused(
+                response.errorCode() == ErrorCode.ILLEGAL_SASL_STATE.code()
+                                || response.mechanisms().isEmpty()
+                        ? "this listener does not use SASL; check the port and security.protocol"
+                        : "this listener offers only " + String.join(", ", response.mechanisms())
+                                + "; set sasl.mechanism");
+    }
+
+    private String exchange(String token) {
+        SaslAuthenticateResponse response = connection.call(
+                new SaslAuthenticateRequest(token.getBytes(UTF_8)), SaslAuthenticateResponse.class, timeoutMs);
+        if (response.errorCode() == ErrorCode.SASL_AUTHENTICATION_FAILED.code()) {
+            throw refused("the user name or the password is wrong");
+        }
+        ClientException.check(response.errorCode(), "logging in to " + address, response.errorMessage());
+        lifetimeMs = response.sessionLifetimeMs();
+        return new String(response.authBytes(), UTF_8);
+    }
+
+    private ClientException refused(String why) {
+        return ClientException.authentication("cannot log in to " + address + " as " + login + ": " + why);
+    }
+}

@@ -1,0 +1,2 @@
+/** Connections to brokers: sockets, TLS, SASL, and requests with retries. */
+package io.flotilla.client.connection;

@@ -1,0 +1,106 @@
+package io.flotilla.client.groups;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.message.OffsetCommitRequest;
+import io.flotilla.wire.message.OffsetCommitResponse;
+import io.flotilla.wire.message.OffsetFetchRequest;
+import io.flotilla.wire.message.OffsetFetchResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The committed offsets that one coordinator keeps. Each call is one attempt. */
+@NullMarked
+public record CommittedOffsets(KafkaClient client, int coordinator) {
+    /** Returns a group's offsets for those of the partitions that have one. */
+    public SortedMap<TopicPartition, Long> read(
+            String group, List<TopicPartition> partitions, TopicDirectory directory) {
+        List<OffsetFetchRequest.GroupTopic> topics = TopicPartition.nest(
+                partitions,
+                TopicPartition::partition,
+                (topic, numbers) -> new OffsetFetchRequest.GroupTopic(topic, directory.id(topic), numbers));
+        return topics.isEmpty()
+                ? new TreeMap<>()
+                : offsets(fetch(List.of(group), topics).get(0), directory);
+    }
+
+    /** Returns all offsets of each group, by its id. */
+    Map<String, SortedMap<TopicPartition, Long>> readAll(List<String> groups, TopicDirectory directory) {
+        Map<String, SortedMap<TopicPartition, Long>> offsets = new HashMap<>();
+        fetch(groups, null).forEach(group -> offsets.put(group.groupId(), offsets(group, directory)));
+        return offsets;
+    }
+
+    /** Commits as a member, or with generation -1 and an empty member id for a group without members. */
+    void commit(
+            String group, int generation, String member, Map<TopicPartition, Long> offsets, TopicDirectory directory) {
+        commit(group, generation, member, offsets, partition -> "", directory);
+    }
+
+    /** Commits each offset with the text that its consumer keeps with it. */
+    public void commit(
+            String group,
+            int generation,
+            String member,
+            Map<TopicPartition, Long> offsets,
+            Function<TopicPartition, String> metadata,
+            TopicDirectory directory) {
+        OffsetCommitRequest request = OffsetCommitRequest.builder()
+                .groupId(group)
+                .generationIdOrMemberEpoch(generation)
+                .memberId(member)
+                .topics(TopicPartition.nest(
+                        offsets.keySet(),
+                        partition -> new OffsetCommitRequest.Partition(
+                                partition.partition(),
+                                Objects.requireNonNull(offsets.get(partition)),
+                                -1,
+                                metadata.apply(partition)),
+                        (topic, partitions) -> new OffsetCommitRequest.Topic(topic, directory.id(topic), partitions)))
+                .build();
+        for (var topic :
+                client.call(coordinator, request, OffsetCommitResponse.class).topics()) {
+            for (var partition : topic.partitions()) {
+                ClientException.check(partition.errorCode(), "committing offsets of group " + group, null);
+            }
+        }
+    }
+
+    private List<OffsetFetchResponse.Group> fetch(
+            List<String> groups, @Nullable List<OffsetFetchRequest.GroupTopic> topics) {
+        OffsetFetchRequest request = OffsetFetchRequest.builder()
+                .groups(groups.stream()
+                        .map(id -> OffsetFetchRequest.Group.builder()
+                                .groupId(id)
+                                .topics(topics)
+                                .build())
+                        .toList())
+                .build();
+        return client.call(coordinator, request, OffsetFetchResponse.class).groups();
+    }
+
+    private static SortedMap<TopicPartition, Long> offsets(OffsetFetchResponse.Group group, TopicDirectory directory) {
+        String doing = "reading the offsets of group " + group.groupId();
+        ClientException.check(group.errorCode(), doing, null);
+        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        for (OffsetFetchResponse.GroupTopic topic : group.topics()) {
+            String name = directory.name(topic.name(), topic.topicId());
+            for (OffsetFetchResponse.GroupPartition partition : topic.partitions()) {
+                ClientException.check(partition.errorCode(), doing, null);
+                if (partition.committedOffset() >= 0) {
+                    offsets.put(new TopicPartition(name, partition.partitionIndex()), partition.committedOffset());
+                }
+            }
+        }
+        return offsets;
+    }
+}

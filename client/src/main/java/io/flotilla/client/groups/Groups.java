@@ -1,0 +1,153 @@
+package io.flotilla.client.groups;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Partial;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DeleteGroupsRequest;
+import io.flotilla.wire.message.DeleteGroupsResponse;
+import io.flotilla.wire.message.ListGroupsRequest;
+import io.flotilla.wire.message.ListGroupsResponse;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Lists, describes and deletes groups of every type. Failures are {@link ClientException}s. For one thread. */
+@NullMarked
+public final class Groups {
+    private final KafkaClient client;
+
+    public Groups(KafkaClient client) {
+        this.client = client;
+    }
+
+    /** A group as its coordinator lists it; the fields mean what they do in {@link Group}. */
+    public record Listed(String id, GroupType type, String state, String protocol, int coordinator) {}
+
+    /** All groups of all brokers, ordered by id. */
+    public List<Listed> list() {
+        return client.retrying(() -> client.metadata(List.of(), false).brokers().stream()
+                .flatMap(broker -> listOf(broker.nodeId()).stream())
+                .sorted(Comparator.comparing(Listed::id))
+                .toList());
+    }
+
+    /** Like {@link #list}, but does not wait for brokers that are down. */
+    public Partial<Listed> listAvailable() {
+        return Partial.fromCoordinators(client, "__consumer_offsets", this::listOf)
+                .sorted(Comparator.comparing(Listed::id));
+    }
+
+    private List<Listed> listOf(int broker) {
+        ListGroupsResponse response =
+                client.call(broker, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+        ClientException.check(response.errorCode(), "listing the groups of broker " + broker, null);
+        return response.groups().stream()
+                .map(group -> new Listed(
+                        group.groupId(),
+                        GroupType.of(group.groupType()),
+                        group.groupState(),
+                        group.protocolType(),
+                        broker))
+                .toList();
+    }
+
+    /** Describes all groups, ordered by id, with a few requests to each broker however many groups there are. */
+    public List<Group> describeAll() {
+        return client.retrying(() -> {
+            GroupInspector inspector = new GroupInspector(client);
+            batches(list()).forEach(batch -> add(inspector, batch));
+            return inspector.groups();
+        });
+    }
+
+    /** Like {@link #describeAll} for some groups, but leaves out those whose coordinator is down or refuses. */
+    public List<Group> describeAvailable(List<Listed> groups) {
+        GroupInspector inspector = client.retrying(() -> new GroupInspector(client));
+        batches(groups).forEach(batch -> addAvailable(inspector, batch));
+        return inspector.groups();
+    }
+
+    /** Describes the available groups that read a topic, with their progress in that topic alone. */
+    public Partial<Group> reading(String topic) {
+        Partial<Listed> all = listAvailable();
+        GroupInspector inspector = client.retrying(() -> new GroupInspector(client));
+        batches(all.items()).forEach(batch -> addAvailable(inspector, batch));
+        List<Group> readers = inspector.groups(partition -> partition.topic().equals(topic)).stream()
+                .filter(group -> !group.partitions().isEmpty())
+                .toList();
+        return new Partial<>(readers, all.missingBrokers(), all.leaderless());
+    }
+
+    private static void addAvailable(GroupInspector inspector, List<Listed> batch) {
+        try {
+            add(inspector, batch);
+        } catch (ClientException e) {
+            if (!e.isDenial() && !e.retriable()) {
+                throw e;
+            }
+            if (e.isDenial() && batch.size() > 1) {
+                // One group that reads a forbidden topic must not hide the others.
+                batch.forEach(group -> addAvailable(inspector, List.of(group)));
+            }
+        }
+    }
+
+    /** Splits groups by coordinator and type, so that one request describes each part. */
+    private static Collection<List<Listed>> batches(List<Listed> groups) {
+        return groups.stream()
+                .collect(Collectors.groupingBy(
+                        group -> List.of(group.coordinator(), group.type().name())))
+                .values();
+    }
+
+    private static void add(GroupInspector inspector, List<Listed> batch) {
+        Listed first = batch.get(0);
+        inspector.add(
+                first.coordinator(),
+                first.type(),
+                batch.stream().map(Listed::id).toList());
+    }
+
+    /** Describes a group, if it exists. */
+    public Optional<Group> find(String id) {
+        return client.retrying(() -> {
+            GroupInspector inspector = new GroupInspector(client);
+            int coordinator = client.coordinator(id);
+            // Each type has its own request, which does not find groups of the others.
+            for (GroupType type : GroupType.values()) {
+                if (inspector.add(coordinator, type, List.of(id))) {
+                    break;
+                }
+            }
+            return inspector.groups().stream().findFirst();
+        });
+    }
+
+    /** Describes a group, and fails if it does not exist. */
+    public Group describe(String id) {
+        return find(id).orElseThrow(
+                        () -> ClientException.fatal("no group " + id + "; `flotilla group list` shows all groups"));
+    }
+
+    /** Deletes a group that has no members, with its offsets. */
+    public void delete(String id) {
+        DeleteGroupsRequest request = new DeleteGroupsRequest(List.of(id));
+        client.retry(() -> {
+            short code = client.call(client.coordinator(id), request, DeleteGroupsResponse.class)
+                    .results()
+                    .get(0)
+                    .errorCode();
+            String detail =
+                    switch (ErrorCode.of(code)) {
+                        case NON_EMPTY_GROUP -> "it has members; stop them first";
+                        case GROUP_ID_NOT_FOUND -> "it does not exist; `flotilla group list` shows all groups";
+                        default -> null;
+                    };
+            ClientException.check(code, "deleting group " + id, detail);
+        });
+    }
+}

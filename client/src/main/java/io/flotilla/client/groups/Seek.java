@@ -1,0 +1,66 @@
+package io.flotilla.client.groups;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Offsets;
+import io.flotilla.client.topics.TopicDirectory;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** New offsets for a group of any type: planned, but not yet set. Failures are {@link ClientException}s. For one thread. */
+@NullMarked
+public final class Seek {
+    private final KafkaClient client;
+    private final Group group;
+    private final SortedMap<TopicPartition, Long> targets;
+
+    /** A partition's offset now, or null if the group has none, and afterwards. */
+    public record Step(TopicPartition partition, @Nullable Long offset, long newOffset) {}
+
+    private Seek(KafkaClient client, Group group, SortedMap<TopicPartition, Long> targets) {
+        this.client = client;
+        this.group = group;
+        this.targets = targets;
+    }
+
+    /** Plans to move a group in some partitions. Fails for an offset that one of them does not have. */
+    public static Seek plan(KafkaClient client, Group group, Collection<TopicPartition> partitions, Position to) {
+        Offsets offsets = new Offsets(client);
+        SortedMap<TopicPartition, Long> targets = offsets.at(partitions, to);
+        if (to instanceof Position.Offset) {
+            offsets.checkRange(targets);
+        }
+        return new Seek(client, group, targets);
+    }
+
+    public List<Step> steps() {
+        Map<TopicPartition, @Nullable Long> now = new HashMap<>();
+        group.partitions().forEach(progress -> now.put(progress.partition(), progress.offset()));
+        return targets.entrySet().stream()
+                .map(target -> new Step(target.getKey(), now.get(target.getKey()), target.getValue()))
+                .toList();
+    }
+
+    /** Sets the offsets. Fails if the group has members, which would overwrite them. */
+    public void apply() {
+        if (!group.members().isEmpty()) {
+            throw ClientException.fatal("group " + group.id() + " has members; stop them first");
+        }
+        client.retry(() -> {
+            int coordinator = client.coordinator(group.id());
+            if (group.type() == GroupType.SHARE) {
+                new ShareOffsets(client, coordinator).reset(group.id(), targets);
+            } else {
+                TopicDirectory directory = TopicDirectory.covering(client, targets.keySet());
+                new CommittedOffsets(client, coordinator).commit(group.id(), -1, "", targets, directory);
+            }
+        });
+    }
+}

@@ -1,0 +1,229 @@
+package io.flotilla.client.records;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
+import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Offsets;
+import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.record.Record;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Reads the records of partitions from given positions on, which it moves along. Leaders are asked in turn, one fetch each, so
+ * one that has nothing delays the others by its share of the wait. For one thread.
+ */
+public final class Fetcher {
+    private static final int WAIT_MS = 500;
+    private static final int MAX_BYTES = 8 << 20;
+    private static final int PARTITION_BYTES = 1 << 20;
+
+    private final KafkaClient client;
+    private final List<String> topics;
+    private final Isolation isolation;
+    private final SortedMap<TopicPartition, Long> positions = new TreeMap<>();
+    private Map<TopicPartition, Long> ends = Map.of();
+    private TopicDirectory directory;
+    private int lastLeader = -1;
+
+    /** Takes one record at a time; its buffers are good during the call only. Says whether to go on. */
+    @FunctionalInterface
+    public interface RecordHandler {
+        boolean handle(TopicPartition partition, Record record);
+    }
+
+    public Fetcher(KafkaClient client, List<String> topics, Isolation isolation) {
+        this.client = client;
+        this.topics = topics;
+        this.isolation = isolation;
+        this.directory = TopicDirectory.of(client, topics);
+    }
+
+    /** Reads these partitions from these offsets, and no others. */
+    public void assign(SortedMap<TopicPartition, Long> offsets) {
+        positions.clear();
+        positions.putAll(offsets);
+        if (!Set.copyOf(directory.partitions()).containsAll(offsets.keySet())) {
+            directory = TopicDirectory.of(client, topics);
+        }
+    }
+
+    /** Reads no record at or after these offsets. */
+    public void stopAt(Map<TopicPartition, Long> offsets) {
+        ends = Map.copyOf(offsets);
+    }
+
+    /** Whether each assigned partition has reached the offset given to {@link #stopAt}. */
+    public boolean isDone() {
+        return unfinished().isEmpty();
+    }
+
+    /** The next offset to read of each assigned partition. */
+    public SortedMap<TopicPartition, Long> positions() {
+        return new TreeMap<>(positions);
+    }
+
+    public TopicDirectory directory() {
+        return directory;
+    }
+
+    /** Asks the next leader, and hands over what came until the handler has enough. It may take its time: nothing is open then. */
+    public void poll(RecordHandler handler) {
+        if (isDone()) {
+            KafkaClient.pause(WAIT_MS);
+            return;
+        }
+        Map<TopicPartition, FetchResponse.Partition> fetched = client.retrying(() -> {
+            try {
+                return fetch();
+            } catch (ClientException e) {
+                if (e.retriable()) {
+                    directory = TopicDirectory.of(client, topics);
+                }
+                throw e;
+            }
+        });
+        for (var partition : fetched.entrySet()) {
+            if (!deliver(partition.getKey(), partition.getValue(), handler)) {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Like {@link #poll}, but where the next offset is gone, as a rule by retention, it goes on at the nearest there is. Kafka's consumer
+     * starts as if it had never read; by default that skips also what is still there.
+     *
+     * @param warnings is told, in words for a user, when records are skipped
+     */
+    public void pollNearest(RecordHandler handler, Consumer<String> warnings) {
+        try {
+            poll(handler);
+        } catch (ClientException e) {
+            if (e.error() != ErrorCode.OFFSET_OUT_OF_RANGE) {
+                throw e;
+            }
+            goToNearest(warnings);
+        }
+    }
+
+    private void goToNearest(Consumer<String> warnings) {
+        SortedMap<TopicPartition, Long> first = new Offsets(client).at(positions.keySet(), new Position.Start());
+        SortedMap<TopicPartition, Long> last = new Offsets(client).at(positions.keySet(), new Position.End());
+        positions.replaceAll((partition, position) -> {
+            long nearest = Math.min(Math.max(position, first.get(partition)), last.get(partition));
+            if (nearest != position) {
+                warnings.accept(partition + " has no offset " + position + " any more, which was next: skipping to "
+                        + nearest + ", the nearest there is");
+            }
+            return nearest;
+        });
+    }
+
+    private List<TopicPartition> unfinished() {
+        return positions.keySet().stream()
+                .filter(partition -> positions.get(partition) < end(partition))
+                .toList();
+    }
+
+    private long end(TopicPartition partition) {
+        return ends.getOrDefault(partition, Long.MAX_VALUE);
+    }
+
+    private Map<TopicPartition, FetchResponse.Partition> fetch() {
+        String doing = "reading " + String.join(", ", topics);
+        SortedMap<Integer, List<TopicPartition>> byLeader = directory.byLeader(unfinished());
+        if (byLeader.isEmpty()) {
+            throw ClientException.fatal(doing + ": it was re-created without the partitions " + unfinished());
+        }
+        SortedMap<Integer, List<TopicPartition>> next = byLeader.tailMap(lastLeader + 1);
+        lastLeader = next.isEmpty() ? byLeader.firstKey() : next.firstKey();
+        int waitMs = WAIT_MS / byLeader.size();
+        FetchResponse response = client.call(
+                lastLeader,
+                request(byLeader.get(lastLeader), waitMs),
+                FetchResponse.class,
+                waitMs + client.timeoutMs());
+        ClientException.check(response.errorCode(), doing, null);
+        Map<TopicPartition, FetchResponse.Partition> fetched = new LinkedHashMap<>();
+        for (FetchResponse.Topic topic : response.responses()) {
+            String name = directory.name(topic.topic(), topic.topicId());
+            topic.partitions()
+                    .forEach(partition -> fetched.put(new TopicPartition(name, partition.partitionIndex()), partition));
+        }
+        fetched.forEach(this::check);
+        return fetched;
+    }
+
+    private void check(TopicPartition partition, FetchResponse.Partition fetched) {
+        if (fetched.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
+            throw ClientException.of(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "reading " + partition,
+                    "there is no offset " + positions.get(partition)
+                            + "; --from-beginning starts with the first there is");
+        }
+        if (fetched.errorCode() == ErrorCode.CORRUPT_MESSAGE.code()) {
+            // The protocol has clients try again, but a broker that hopes for another replica says so in another way.
+            throw ClientException.fatal(
+                    "reading %s: records from offset %d on are corrupt, and no other replica has them;"
+                                    .formatted(partition, positions.get(partition))
+                            + " --partition %d --offset N goes on after them".formatted(partition.partition()));
+        }
+        ClientException.check(fetched.errorCode(), "reading " + partition, null);
+    }
+
+    private FetchRequest request(List<TopicPartition> partitions, int waitMs) {
+        return FetchRequest.builder()
+                .maxWaitMs(waitMs)
+                .minBytes(1)
+                .isolationLevel(isolation.code())
+                .maxBytes(MAX_BYTES)
+                .topics(TopicPartition.nest(
+                        partitions,
+                        partition -> FetchRequest.Partition.builder()
+                                .partition(partition.partition())
+                                .fetchOffset(positions.get(partition))
+                                .partitionMaxBytes(PARTITION_BYTES)
+                                .build(),
+                        (topic, asked) -> FetchRequest.Topic.builder()
+                                .topic(topic)
+                                .topicId(directory.id(topic))
+                                .partitions(asked)
+                                .build()))
+                .build();
+    }
+
+    private boolean deliver(TopicPartition partition, FetchResponse.Partition fetched, RecordHandler handler) {
+        // Brokers name aborted transactions only to read_committed readers.
+        AbortedBatches aborted = new AbortedBatches(fetched);
+        return FetchedBatches.forEach(partition, fetched.records(), batch -> {
+            boolean goOn = aborted.hides(batch)
+                    || FetchedBatches.forEachRecord(partition, batch, record -> deliver(partition, record, handler));
+            if (goOn) {
+                positions.merge(partition, Math.min(batch.nextOffset(), end(partition)), Math::max);
+            }
+            return goOn;
+        });
+    }
+
+    /** Passes on what lies at or after the position; a batch may begin before it. */
+    private boolean deliver(TopicPartition partition, Record record, RecordHandler handler) {
+        if (record.offset() < positions.get(partition) || record.offset() >= end(partition)) {
+            return true;
+        }
+        boolean goOn = handler.handle(partition, record);
+        positions.put(partition, record.offset() + 1);
+        return goOn;
+    }
+}

@@ -1,0 +1,35 @@
+package io.flotilla.client.records;
+
+import io.flotilla.client.Isolation;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Which records a {@link RecordBrowser} returns, and how much it may read for them.
+ *
+ * @param search text that the key, the value or a header must contain, in UTF-8 and with this case; empty for all records
+ * @param maxRecords how many to return
+ * @param excerptBytes how much to keep of each value; a key gets a quarter of it, and so do all headers together
+ * @param maxBytes stop after about so many bytes, fetched or decompressed
+ * @param maxMillis stop after about this time
+ */
+@NullMarked
+public record RecordQuery(
+        Direction direction,
+        String search,
+        Isolation isolation,
+        int maxRecords,
+        int excerptBytes,
+        long maxBytes,
+        long maxMillis) {
+    /** Which way to read from a position. */
+    public enum Direction {
+        /** The record at the position, then newer ones. */
+        FORWARD,
+        /** The record before the position, then older ones. */
+        BACKWARD
+    }
+
+    boolean isForward() {
+        return direction == Direction.FORWARD;
+    }
+}

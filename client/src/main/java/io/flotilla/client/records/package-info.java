@@ -1,0 +1,2 @@
+/** Produces, fetches and browses records. */
+package io.flotilla.client.records;

@@ -1,0 +1,138 @@
+package io.flotilla.client.topics;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
+import io.flotilla.client.Position;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.ListOffsetsRequest;
+import io.flotilla.wire.message.ListOffsetsResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds offsets in partitions, with one request to each leader. Failures are {@link ClientException}s. For one thread. */
+@NullMarked
+public final class Offsets {
+    private final KafkaClient client;
+
+    public Offsets(KafkaClient client) {
+        this.client = client;
+    }
+
+    /**
+     * Returns the offset of a position in each of the partitions, which must exist.
+     *
+     * @param isolation with {@link Isolation#READ_COMMITTED}, the end is the last stable offset
+     */
+    public SortedMap<TopicPartition, Long> at(
+            Collection<TopicPartition> partitions, Position position, Isolation isolation) {
+        if (position instanceof Position.Offset given) {
+            SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+            partitions.forEach(partition -> offsets.put(partition, given.offset()));
+            return offsets;
+        }
+        if (position instanceof Position.Start) {
+            return list(partitions, Topics.EARLIEST, isolation);
+        }
+        // The end comes first, so that it cannot lie behind a record that arrives during the search by time.
+        SortedMap<TopicPartition, Long> offsets = list(partitions, Topics.LATEST, isolation);
+        if (position instanceof Position.Time since) {
+            offsets.putAll(list(partitions, Math.max(0, since.time().toEpochMilli()), isolation));
+        } else if (position instanceof Position.Last last) {
+            list(partitions, Topics.EARLIEST, isolation)
+                    .forEach((partition, start) ->
+                            offsets.computeIfPresent(partition, (same, end) -> Math.max(start, end - last.count())));
+        }
+        return offsets;
+    }
+
+    /** Like {@link #at(Collection, Position, Isolation)}, counting all committed records. */
+    public SortedMap<TopicPartition, Long> at(Collection<TopicPartition> partitions, Position position) {
+        return at(partitions, position, Isolation.READ_UNCOMMITTED);
+    }
+
+    /** Fails unless each offset lies between the start and the end of its partition. */
+    public void checkRange(SortedMap<TopicPartition, Long> offsets) {
+        SortedMap<TopicPartition, Long> starts = at(offsets.keySet(), new Position.Start());
+        SortedMap<TopicPartition, Long> ends = at(offsets.keySet(), new Position.End());
+        offsets.forEach((partition, offset) -> {
+            long start = starts.getOrDefault(partition, 0L);
+            long end = ends.getOrDefault(partition, 0L);
+            if (offset < start || offset > end) {
+                throw ClientException.fatal(
+                        "%s has no offset %d; it starts at %d and ends at %d".formatted(partition, offset, start, end));
+            }
+        });
+    }
+
+    /** Asks once, and leaves out the partitions without an answer: a description must not wait for a broker that is down. */
+    public SortedMap<TopicPartition, Long> available(
+            TopicDirectory directory, Collection<TopicPartition> partitions, long timestamp) {
+        return available(directory, partitions, timestamp, Isolation.READ_UNCOMMITTED);
+    }
+
+    public SortedMap<TopicPartition, Long> available(
+            TopicDirectory directory, Collection<TopicPartition> partitions, long timestamp, Isolation isolation) {
+        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        directory.byLeader(partitions).forEach((leader, led) -> {
+            try {
+                collect(ask(leader, led, timestamp, isolation), offsets);
+            } catch (ClientException e) {
+                if (!e.retriable()) {
+                    throw e;
+                }
+            }
+        });
+        return offsets;
+    }
+
+    private SortedMap<TopicPartition, Long> list(
+            Collection<TopicPartition> partitions, long timestamp, Isolation isolation) {
+        return client.retrying(() -> {
+            SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+            TopicDirectory.covering(client, partitions).byLeader(partitions).forEach((leader, led) -> {
+                ListOffsetsResponse response = ask(leader, led, timestamp, isolation);
+                check(response);
+                collect(response, offsets);
+            });
+            return offsets;
+        });
+    }
+
+    private ListOffsetsResponse ask(int leader, List<TopicPartition> partitions, long timestamp, Isolation isolation) {
+        ListOffsetsRequest request = ListOffsetsRequest.builder()
+                .replicaId(-1)
+                .isolationLevel(isolation.code())
+                .topics(TopicPartition.nest(
+                        partitions,
+                        partition -> new ListOffsetsRequest.Partition(partition.partition(), -1, timestamp),
+                        ListOffsetsRequest.Topic::new))
+                .timeoutMs(client.timeoutMs())
+                .build();
+        return client.call(leader, request, ListOffsetsResponse.class);
+    }
+
+    private static void check(ListOffsetsResponse response) {
+        for (ListOffsetsResponse.Topic topic : response.topics()) {
+            for (ListOffsetsResponse.Partition partition : topic.partitions()) {
+                ClientException.check(
+                        partition.errorCode(),
+                        "asking for offsets of " + topic.name() + "-" + partition.partitionIndex(),
+                        null);
+            }
+        }
+    }
+
+    private static void collect(ListOffsetsResponse response, SortedMap<TopicPartition, Long> offsets) {
+        for (ListOffsetsResponse.Topic topic : response.topics()) {
+            for (ListOffsetsResponse.Partition partition : topic.partitions()) {
+                if (partition.offset() >= 0) {
+                    offsets.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.flotilla.client.topics;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the coordinators that answered know.
+ *
+ * @param missingBrokers the ids of those that were asked in vain
+ * @param leaderless the partitions of the coordinators' topic that have no leader, if the user may describe that topic
+ */
+@NullMarked
+public record Partial<T>(List<T> items, List<Integer> missingBrokers, List<TopicPartition> leaderless) {
+    /** Asks each broker once. */
+    public static <T> Partial<T> fromCoordinators(KafkaClient client, String stateTopic, IntFunction<List<T>> ask) {
+        // Naming the topic would put a denial into the audit log for most users.
+        MetadataResponse cluster = client.retrying(() -> client.metadata(null, false));
+        List<T> items = new ArrayList<>();
+        List<Integer> missing = new ArrayList<>();
+        for (MetadataResponse.Broker broker : cluster.brokers()) {
+            try {
+                items.addAll(ask.apply(broker.nodeId()));
+            } catch (ClientException e) {
+                if (!e.retriable()) {
+                    throw e;
+                }
+                missing.add(broker.nodeId());
+            }
+        }
+        List<TopicPartition> leaderless = cluster.topics().stream()
+                .filter(topic -> stateTopic.equals(topic.name()))
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.leaderId() < 0)
+                .map(partition -> new TopicPartition(stateTopic, partition.partitionIndex()))
+                .toList();
+        return new Partial<>(items, missing, leaderless);
+    }
+
+    public boolean isComplete() {
+        return missingBrokers.isEmpty() && leaderless.isEmpty();
+    }
+
+    public Partial<T> sorted(Comparator<T> order) {
+        return new Partial<>(items.stream().sorted(order).toList(), missingBrokers, leaderless);
+    }
+}

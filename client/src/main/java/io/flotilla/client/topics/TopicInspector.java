@@ -1,0 +1,97 @@
+package io.flotilla.client.topics;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.DescribeRemoteRequest;
+import io.flotilla.wire.message.DescribeRemoteResponse;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+
+/** Adds offsets and sizes to the metadata of topics, with four requests to each broker however many topics there are. */
+@NullMarked
+final class TopicInspector {
+    private final Map<TopicPartition, Long> starts;
+    private final Map<TopicPartition, Long> ends;
+    private final Map<TopicPartition, Long> sizes = new HashMap<>();
+    private final Map<TopicPartition, Long> remoteSizes = new HashMap<>();
+
+    private TopicInspector(
+            KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
+        TopicDirectory directory = new TopicDirectory(topics);
+        DescribeRemoteRequest remote = new DescribeRemoteRequest(
+                topics.stream().map(MetadataResponse.Topic::topicId).toList());
+        List<TopicPartition> partitions = directory.partitions();
+        List<TopicPartition> asked = partitions.stream().filter(withOffsets).toList();
+        starts = new Offsets(client).available(directory, asked, Topics.EARLIEST);
+        ends = new Offsets(client).available(directory, asked, Topics.LATEST);
+        DescribeLogDirsRequest request = new DescribeLogDirsRequest(
+                TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new));
+        for (MetadataResponse.Broker broker :
+                client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
+            try {
+                addSizes(client.call(broker.nodeId(), request, DescribeLogDirsResponse.class));
+                addRemoteSizes(client.call(broker.nodeId(), remote, DescribeRemoteResponse.class), directory);
+            } catch (ClientException e) {
+                if (!e.retriable()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    static List<TopicDetails> inspect(
+            KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
+        TopicInspector inspector = new TopicInspector(client, topics, withOffsets);
+        return topics.stream().map(inspector::details).toList();
+    }
+
+    private void addSizes(DescribeLogDirsResponse response) {
+        for (var directory : response.results()) {
+            for (var topic : directory.topics()) {
+                for (var replica : topic.partitions()) {
+                    sizes.merge(
+                            new TopicPartition(topic.name(), replica.partitionIndex()),
+                            replica.partitionSize(),
+                            Math::max);
+                }
+            }
+        }
+    }
+
+    private void addRemoteSizes(DescribeRemoteResponse response, TopicDirectory directory) {
+        for (var partition : response.partitions()) {
+            remoteSizes.put(
+                    new TopicPartition(directory.name("", partition.topicId()), partition.partition()),
+                    partition.bytes());
+        }
+    }
+
+    private TopicDetails details(MetadataResponse.Topic topic) {
+        List<TopicDetails.Partition> partitions = topic.partitions().stream()
+                .map(partition -> details(new TopicPartition(topic.name(), partition.partitionIndex()), partition))
+                .sorted(Comparator.comparingInt(TopicDetails.Partition::number))
+                .toList();
+        return new TopicDetails(topic.name(), topic.topicId(), topic.isInternal(), partitions);
+    }
+
+    private TopicDetails.Partition details(TopicPartition name, MetadataResponse.Partition partition) {
+        return new TopicDetails.Partition(
+                name.partition(),
+                partition.leaderId() < 0 ? null : partition.leaderId(),
+                partition.leaderEpoch(),
+                partition.replicaNodes(),
+                partition.isrNodes(),
+                starts.get(name),
+                ends.get(name),
+                sizes.get(name),
+                remoteSizes.get(name));
+    }
+}

@@ -1,0 +1,73 @@
+package io.flotilla.sim.cluster;
+
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.check.Partition;
+import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimClient;
+import io.flotilla.sim.world.SimNetwork;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Says which brokers and partitions no fault touches right now, from what the simulator has done to machines and network. */
+@NullMarked
+public final class Health {
+    private final SimCluster cluster;
+    private final SimNetwork network;
+
+    /** A leader in one term. */
+    public record Leader(SimBroker broker, Replica replica, int term) {}
+
+    public Health(SimCluster cluster, SimNetwork network) {
+        this.cluster = cluster;
+        this.network = network;
+    }
+
+    /** Returns the leader with the highest term, or null. */
+    public @Nullable Leader leader(Partition partition) {
+        Leader newest = null;
+        for (SimBroker broker : cluster.all()) {
+            TopicInfo topic = broker.isRunning() ? broker.broker().image().topic(partition.topic()) : null;
+            Replica replica = topic == null ? null : replica(broker, new PartitionId(topic.id(), partition.number()));
+            if (replica != null && replica.isLeading() && (newest == null || replica.term() > newest.term())) {
+                newest = new Leader(broker, replica, replica.term());
+            }
+        }
+        return newest;
+    }
+
+    /** Whether a client's requests reach a broker that runs. Its disk and its peers may be in any state. */
+    public boolean isReachable(SimBroker broker, SimClient client) {
+        return runs(broker) && network.isClear(client.host(), broker.host());
+    }
+
+    /** Whether a leader and a majority of its voters run on healthy disks, and nothing is between them. */
+    public boolean canCommit(Leader leader) {
+        return isHealthy(leader.broker(), leader)
+                && Oracle.isDecided(
+                        leader.replica().group().core().configuration(),
+                        voter -> isHealthy(cluster.broker(voter), leader));
+    }
+
+    private boolean isHealthy(SimBroker broker, Leader leader) {
+        if (!runs(broker)
+                || !broker.process().hasQuickDisk()
+                || !broker.disk().isSound()
+                || broker.disk().isShort()
+                || !network.isClear(broker.host(), leader.broker().host())) {
+            return false;
+        }
+        Replica replica = replica(broker, leader.replica().id());
+        return replica != null && replica.isServing() && !replica.group().core().isForgetful();
+    }
+
+    private static boolean runs(SimBroker broker) {
+        return broker.isReady() && !broker.isStopping() && !broker.process().isHalted();
+    }
+
+    private static @Nullable Replica replica(SimBroker broker, PartitionId id) {
+        return broker.broker().replicas().get(id);
+    }
+}

@@ -1,0 +1,412 @@
+package io.flotilla.sim.oracles;
+
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.check.Partition;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.Role;
+import io.flotilla.raft.quorum.Configuration;
+import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimProcess;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.wire.record.RecordBatch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Sees all replicas at once, and holds them against what Raft promises after every event: one leader per term, who has
+ * everything that is committed; one term per committed index, which a majority has on disk; positions that never go back; nothing
+ * fetched or acknowledged that is not committed. What bytes stand where is compared at the end.
+ */
+public final class Oracle {
+    private static final int UNKNOWN = 0;
+
+    /** A follower joins the in-sync replicas with what was committed a second before; clocks drift a little. */
+    private static final long MAX_JOIN_LAG = 1_200 * SimWorld.MILLIS;
+
+    private final SimWorld world;
+    private final Map<PartitionId, Truth> truths = new HashMap<>();
+    private final Map<String, Truth> newest = new HashMap<>();
+    private final Map<Replica, Seen> seen = new HashMap<>();
+    private final Map<SimBroker, List<Seen>> lastSeen = new HashMap<>();
+    private final Map<Integer, SimBroker> machines = new HashMap<>();
+    private final Set<Long> producerIds = new HashSet<>();
+    private final ImageCheck images;
+
+    public Oracle(SimWorld world) {
+        this.world = world;
+        this.images = new ImageCheck(world);
+    }
+
+    /** What all replicas of a partition agree on. */
+    private static final class Truth {
+        final Map<Integer, SimProcess> leaders = new HashMap<>();
+        final Map<Integer, Integer> leaderIds = new HashMap<>();
+        /** By index, {@link #UNKNOWN} where the log began after it before anybody looked. */
+        int[] terms = new int[64];
+
+        /** In which term an index was committed, at the latest: that of the first replica that knew it. */
+        int[] committedIn = new int[64];
+        /** The last index that any replica knew to be committed. */
+        int committed;
+
+        long highWatermark;
+        long logStart;
+        long lastElection;
+
+        /** A replica knows an index to be committed; those before it are, too. */
+        void append(long index, int term, int inTerm) {
+            while (committed + 1 < index) {
+                append(UNKNOWN, inTerm);
+            }
+            append(term, inTerm);
+        }
+
+        private void append(int term, int inTerm) {
+            if (committed + 1 == terms.length) {
+                terms = Arrays.copyOf(terms, 2 * terms.length);
+                committedIn = Arrays.copyOf(committedIn, terms.length);
+            }
+            terms[++committed] = term;
+            committedIn[committed] = inTerm;
+        }
+
+        boolean contradicts(long index, int term) {
+            return terms[(int) index] != UNKNOWN && terms[(int) index] != term;
+        }
+
+        /**
+         * The last index that a leader must have: what was committed in its term or earlier (Raft 5.4). Votes that come late can make
+         * a leader of a term that is past already, when a later one has committed more.
+         */
+        int committedUpTo(int term) {
+            int index = committed;
+            while (index > 0 && committedIn[index] > term) {
+                index--;
+            }
+            return index;
+        }
+    }
+
+    /** What a replica has shown in its present life. */
+    private static final class Seen {
+        final Replica replica;
+        final Truth truth;
+        long committed;
+        long highWatermark;
+        long lastStable;
+        long logStart;
+        int ledTerm = -1;
+        NodeSet inSync = NodeSet.EMPTY;
+
+        /** Its commit index at least {@link #MAX_JOIN_LAG} ago, and a later sample that will take that one's place. */
+        long committedEarlier;
+
+        long sampled;
+        long sampledAt;
+
+        /** The configuration at the previous event. */
+        Configuration configuration;
+
+        Seen(Replica replica, Truth truth) {
+            this.replica = replica;
+            this.truth = truth;
+        }
+    }
+
+    /** A broker cannot tell a read that fails once from a bad sector. Either way it stops the replica and opens it again. */
+    private static boolean hasUnreadableEnd(SimBroker machine, Replica replica) {
+        return (machine.disk().hasHadBadSectors() || machine.hasFailedToRead())
+                && replica.failure().contains("the end of its last segment cannot be read");
+    }
+
+    /** Inspects all replicas of a broker. */
+    public void look(SimBroker machine) {
+        look(machine, replica -> true);
+    }
+
+    /** Inspects the replicas that the last event of a broker can have changed. */
+    public void lookAfterEvent(SimBroker machine) {
+        EventLoop loop = machine.isRunning() ? machine.process().lastLoop() : null;
+        if (loop != null) {
+            look(machine, replica -> replica.loop() == loop);
+        }
+    }
+
+    private void look(SimBroker machine, Predicate<Replica> wanted) {
+        Broker broker = machine.broker();
+        if (broker != null) {
+            images.check(machine.id(), broker.image());
+            // This runs after every event, and a broker mostly has the replicas that it had, in the same order.
+            List<Seen> last = lastSeen.computeIfAbsent(machine, this::register);
+            int position = 0;
+            for (Replica replica : broker.replicas().all()) {
+                if (position == last.size()) {
+                    last.add(seen(replica));
+                } else if (last.get(position).replica != replica) {
+                    last.set(position, seen(replica));
+                }
+                if (wanted.test(replica)) {
+                    look(machine, replica, last.get(position));
+                }
+                position++;
+            }
+        }
+    }
+
+    private List<Seen> register(SimBroker machine) {
+        machines.put(machine.id(), machine);
+        return new ArrayList<>();
+    }
+
+    private Seen seen(Replica replica) {
+        Seen before = seen.get(replica);
+        if (before == null) {
+            Truth truth = truths.computeIfAbsent(replica.id(), id -> new Truth());
+            newest.put(replica.name(), truth);
+            before = new Seen(replica, truth);
+            seen.put(replica, before);
+        }
+        return before;
+    }
+
+    private void look(SimBroker machine, Replica replica, Seen before) {
+        if (replica.isFailed() && machine.hasGoodDisk() && !hasUnreadableEnd(machine, replica)) {
+            world.fail(where(machine, replica) + " has stopped: " + replica.failure(), null);
+        }
+        if (replica.isRepairing() && machine.disk().isSound()) {
+            world.fail(where(machine, replica) + " takes its files for damaged, which they are not", null);
+        }
+        if (replica.log().committedIndex() != before.committed) {
+            committed(machine, replica, before);
+        }
+        RaftCore core = replica.group().core();
+        if (core.role() == Role.LEADER && core.term() != before.ledTerm && !replica.isFailed()) {
+            before.ledTerm = core.term();
+            leads(machine, replica, before.truth);
+        }
+        if (replica.isServing()) {
+            checkInSync(machine, replica, before);
+        }
+        before.highWatermark =
+                notBack(machine, replica, "high watermark", before.highWatermark, replica.highWatermark());
+        before.lastStable =
+                notBack(machine, replica, "last stable offset", before.lastStable, replica.lastStableOffset());
+        if (before.lastStable > before.highWatermark) {
+            world.fail(where(machine, replica) + ": the last stable offset is above the high watermark", null);
+        }
+        before.logStart = notBack(machine, replica, "log start", before.logStart, replica.logStartOffset());
+        before.truth.logStart = Math.max(before.truth.logStart, before.logStart);
+    }
+
+    /** A follower that a leader adds to its in-sync replicas holds what was committed in earlier terms, and a moment ago. */
+    private void checkInSync(SimBroker machine, Replica leader, Seen before) {
+        if (world.now() - before.sampledAt >= MAX_JOIN_LAG) {
+            before.committedEarlier = before.sampled;
+            before.sampled = before.committed;
+            before.sampledAt = world.now();
+        }
+        RaftCore core = leader.group().core();
+        Configuration earlier = before.configuration == null ? core.configuration() : before.configuration;
+        before.configuration = core.configuration();
+        if (core.inSyncReplicas() == before.inSync) {
+            return;
+        }
+        NodeSet joined = core.inSyncReplicas().minus(before.inSync).without(machine.id());
+        before.inSync = core.inSyncReplicas();
+        joined.forEach(node -> {
+            long needed = Math.max(before.committedEarlier, before.truth.committedUpTo(core.term() - 1));
+            SimBroker other = machines.get(node);
+            Replica follower = other == null || !other.isRunning()
+                    ? null
+                    : other.broker().replicas().get(leader.id());
+            // Otherwise the answer that the leader went by may be one of an earlier process.
+            boolean follows = follower != null && follower.isServing() && follower.leaderId() == machine.id();
+            // One event can add an outgoing voter and then end the joint configuration.
+            boolean votes = earlier.isVoter(node) || core.configuration().isVoter(node);
+            if (!votes || follows && follower.group().core().status().durableIndex() < needed) {
+                world.fail(
+                        where(machine, leader) + " takes broker " + node
+                                + " for in sync, which lacks its vote or index " + needed,
+                        null);
+            }
+        });
+    }
+
+    private long notBack(SimBroker machine, Replica replica, String what, long before, long now) {
+        if (now < before) {
+            world.fail(where(machine, replica) + ": the " + what + " went back from " + before + " to " + now, null);
+        }
+        return now;
+    }
+
+    private static String where(SimBroker machine, Replica replica) {
+        return replica.name() + " on broker " + machine.id();
+    }
+
+    private void committed(SimBroker machine, Replica replica, Seen before) {
+        PartitionLog log = replica.log();
+        Truth truth = before.truth;
+        long now = log.committedIndex();
+        if (now < before.committed) {
+            world.fail(
+                    where(machine, replica) + ": the commit index went back from " + before.committed + " to " + now,
+                    null);
+        }
+        for (long index = Math.max(before.committed + 1, log.firstIndex()); index <= now; index++) {
+            int term = log.termAt(index);
+            if (index > truth.committed) {
+                truth.append(index, term, replica.group().core().term());
+            } else if (truth.contradicts(index, term)) {
+                world.fail(
+                        where(machine, replica) + ": index " + index + " is committed in term " + term
+                                + ", elsewhere in term " + truth.terms[(int) index],
+                        null);
+                break;
+            }
+        }
+        before.committed = now;
+        if (replica.group().core().role() == Role.LEADER && !replica.isFailed()) {
+            checkDurable(machine, replica, now);
+        }
+        truth.highWatermark = Math.max(truth.highWatermark, log.offsetAfter(now));
+    }
+
+    /** What a leader commits is on the disks of a majority, by the members in force now or at that index. */
+    private void checkDurable(SimBroker machine, Replica leader, long index) {
+        RaftCore core = leader.group().core();
+        int term = leader.log().termAt(index);
+        IntPredicate mayHave = node -> mayHave(node, leader.id(), index, term);
+        if (!isDecided(core.configuration(), mayHave) && !isDecided(core.configurationAt(index), mayHave)) {
+            world.fail(where(machine, leader) + " commits index " + index + ", which no majority has on disk", null);
+        }
+    }
+
+    public static boolean isDecided(Configuration members, IntPredicate agrees) {
+        return isMajority(members.voters(), agrees) && (!members.isJoint() || isMajority(members.outgoing(), agrees));
+    }
+
+    /** Counted here, and not by the broker's own rule. */
+    private static boolean isMajority(NodeSet voters, IntPredicate agrees) {
+        int count = 0;
+        for (int i = 0; i < voters.size(); i++) {
+            count += agrees.test(voters.get(i)) ? 1 : 0;
+        }
+        return 2 * count > voters.size();
+    }
+
+    /** Whether a broker has an entry on disk, or had it before it ended or lost its disk. */
+    private boolean mayHave(int node, PartitionId partition, long index, int term) {
+        SimBroker machine = machines.get(node);
+        Broker broker = machine == null ? null : machine.broker();
+        Replica replica = broker == null ? null : broker.replicas().get(partition);
+        if (replica == null || replica.isFailed() || replica.group().core().isForgetful()) {
+            return true;
+        }
+        // A snapshot replaces the log before the core hears of it, which is when that is durable.
+        PartitionLog log = replica.log();
+        return replica.group().core().status().durableIndex() >= index
+                && (index < log.firstIndex() || index <= log.lastIndex() && log.termAt(index) == term);
+    }
+
+    private void leads(SimBroker machine, Replica replica, Truth truth) {
+        PartitionLog log = replica.log();
+        int term = replica.group().core().term();
+        world.note(where(machine, replica) + " leads in term " + term);
+        truth.leaderIds.put(term, machine.id());
+        truth.lastElection = world.now();
+        SimProcess other = truth.leaders.putIfAbsent(term, machine.process());
+        if (other != null && other != machine.process()) {
+            world.fail(
+                    where(machine, replica) + " leads in term " + term + ", as " + other.name() + " does or did", null);
+        }
+        long last = truth.committedUpTo(term);
+        if (log.lastIndex() < last
+                || last >= log.firstIndex() && last > 0 && truth.contradicts(last, log.termAt(last))) {
+            world.fail(
+                    where(machine, replica) + " leads in term " + term + " and lacks index " + last
+                            + ", which is committed",
+                    null);
+        }
+    }
+
+    /** A consumer was sent a batch. */
+    public void fetched(Partition partition, RecordBatch batch) {
+        if (batch.lastOffset() >= highWatermark(partition)) {
+            world.fail(
+                    partition + ": a consumer got offset " + batch.lastOffset() + ", but no more than "
+                            + highWatermark(partition) + " are committed",
+                    null);
+        }
+    }
+
+    /** A producer was told that its records up to this offset are kept. */
+    public void acknowledged(Partition partition, long offset) {
+        if (offset >= highWatermark(partition)) {
+            world.fail(
+                    partition + ": offset " + offset + " was acknowledged, but no more than " + highWatermark(partition)
+                            + " are committed",
+                    null);
+        }
+    }
+
+    /** A producer was given an id. */
+    public void given(long producerId) {
+        if (!producerIds.add(producerId)) {
+            world.fail("producer id " + producerId + " was given twice", null);
+        }
+    }
+
+    /** The partitions of a topic that any broker has had. */
+    public List<Partition> partitions(String topic) {
+        return IntStream.iterate(0, number -> newest.containsKey(topic + "-" + number), number -> number + 1)
+                .mapToObj(number -> new Partition(topic, number))
+                .toList();
+    }
+
+    /** The first offset that no replica knows to be committed. */
+    public long highWatermark(Partition partition) {
+        Truth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.highWatermark;
+    }
+
+    /** The highest log start offset that any replica has had. */
+    public long logStart(Partition partition) {
+        Truth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.logStart;
+    }
+
+    /** When a replica last began to lead, in virtual nanoseconds. */
+    public long lastElection(Partition partition) {
+        Truth truth = newest.get(partition.toString());
+        return truth == null ? 0 : truth.lastElection;
+    }
+
+    /** The last index that any replica knows to be committed. */
+    public long committed(Replica replica) {
+        return committed(replica.id());
+    }
+
+    long committed(PartitionId partition) {
+        Truth truth = truths.get(partition);
+        return truth == null ? 0 : truth.committed;
+    }
+
+    /** Whether a broker has led a partition in a term. */
+    boolean hasLed(PartitionId partition, int broker, int term) {
+        Truth truth = truths.get(partition);
+        return truth != null && truth.leaderIds.getOrDefault(term, RaftCore.NO_NODE) == broker;
+    }
+}

@@ -1,0 +1,141 @@
+package io.flotilla.sim.oracles;
+
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.sim.world.SimWorld;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks tiered storage after every event: replicas agree on the manifest, its objects have no gap or overlap, and every record from the
+ * log start on is in a segment or in an object that exists. At rest, the store holds nothing else.
+ */
+@NullMarked
+public final class TierOracle {
+    private final SimWorld world;
+    private final SimObjectStore store;
+    private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
+
+    /** What any replica of a partition knows to be committed. */
+    private static final class Truth {
+        final Map<Long, Manifest> byIndex = new HashMap<>();
+        /** Manifests are immutable, so each instance needs one comparison. */
+        final Set<Manifest> compared = Collections.newSetFromMap(new IdentityHashMap<>());
+
+        Manifest newest = Manifest.EMPTY;
+        long logStart;
+        boolean topicDeleted;
+
+        List<RemoteObject> needed() {
+            return topicDeleted ? List.of() : newest.from(logStart);
+        }
+    }
+
+    public TierOracle(SimWorld world, SimObjectStore store) {
+        this.world = world;
+        this.store = store;
+        store.beforeDelete(this::checkDeletion);
+    }
+
+    /** A broker has done something. */
+    public void look(SimBroker machine) {
+        Broker broker = machine.broker();
+        EventLoop loop = broker == null ? null : machine.process().lastLoop();
+        if (broker == null || loop == null) {
+            return;
+        }
+        for (Replica replica : broker.replicas().all()) {
+            if (replica.isTiered() && loop.equals(replica.loop())) {
+                look(machine, replica, truths.computeIfAbsent(replica.id(), id -> new Truth()));
+            }
+        }
+        if (!broker.image().remoteDeletions().isEmpty()) {
+            truths.forEach((id, truth) -> truth.topicDeleted |= broker.image().isDeleted(id.topicId()));
+        }
+    }
+
+    private void look(SimBroker machine, Replica replica, Truth truth) {
+        PartitionLog log = replica.log();
+        Manifest manifest = log.manifest();
+        truth.logStart = Math.max(truth.logStart, log.logStartOffset());
+        String problem = null;
+        if (log.localStartOffset() > Math.max(log.logStartOffset(), manifest.endOffset())) {
+            problem = "has dropped the records below " + log.localStartOffset()
+                    + ", but uploads are committed only up to " + manifest.endOffset();
+        }
+        Manifest known = truth.compared.add(manifest) ? truth.byIndex.put(manifest.index(), manifest) : null;
+        if (known != null && !known.equals(manifest)) {
+            problem = "has " + manifest + ", but another replica had " + known;
+        } else if (manifest.index() > truth.newest.index()) {
+            truth.newest = manifest;
+            problem = problem != null ? problem : problemOf(truth);
+        }
+        if (problem != null) {
+            world.fail(replica.name() + " on broker " + machine.id() + " " + problem, null);
+        }
+    }
+
+    private @Nullable String problemOf(Truth truth) {
+        long next = -1;
+        for (RemoteObject object : truth.needed()) {
+            if (next < 0 ? object.baseOffset() > truth.logStart : object.baseOffset() != next) {
+                return "has a gap or an overlap before " + object.key();
+            } else if (!store.objects().containsKey(object.key())) {
+                return "names " + object.key() + ", which is not in the store";
+            }
+            next = object.endOffset();
+        }
+        return !truth.topicDeleted && Math.max(next, truth.logStart) < truth.newest.endOffset()
+                ? "has no object for the offsets below " + truth.newest.endOffset()
+                : null;
+    }
+
+    private void checkDeletion(String key) {
+        for (Truth truth : truths.values()) {
+            if (truth.needed().stream().anyMatch(object -> object.key().equals(key))) {
+                world.fail("object " + key + " is deleted, but the committed log start is " + truth.logStart, null);
+            }
+        }
+    }
+
+    /** What is not as it should be in a cluster at rest, in words, or null. */
+    public @Nullable String unfinished(List<SimBroker> brokers) {
+        SortedSet<String> orphans = new TreeSet<>(store.objects().keySet());
+        orphans.removeIf(key -> !key.endsWith(".records"));
+        for (SimBroker machine : brokers) {
+            if (!machine.broker().image().remoteDeletions().isEmpty()) {
+                return "the objects of deleted topics are still to be deleted";
+            }
+            for (Replica replica : machine.broker().replicas().all()) {
+                PartitionLog log = replica.log();
+                if (replica.config().tiering().uploads() && log.tiering().canUpload()) {
+                    return replica.name() + " is uploaded only up to "
+                            + log.tiering().uploadOffset();
+                } else if (!log.tiering().expiredObjects().isEmpty()) {
+                    return replica.name() + " still has expired objects";
+                }
+                log.manifest().objects().forEach(object -> orphans.remove(object.key()));
+            }
+        }
+        if (store.hasLateChanges()) {
+            return "the store has yet to carry out calls that timed out";
+        }
+        return orphans.isEmpty() ? null : "no manifest names " + orphans;
+    }
+}

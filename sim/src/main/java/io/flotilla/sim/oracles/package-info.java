@@ -1,0 +1,2 @@
+/** Invariants that the simulator checks while a run goes on. */
+package io.flotilla.sim.oracles;

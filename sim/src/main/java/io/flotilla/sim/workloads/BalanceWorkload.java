@@ -1,0 +1,138 @@
+package io.flotilla.sim.workloads;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimClient;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.wire.message.BrokerState;
+import io.flotilla.wire.message.DescribeBalanceRequest;
+import io.flotilla.wire.message.DescribeBalanceResponse;
+import io.flotilla.wire.message.RebalanceRequest;
+import io.flotilla.wire.message.RebalanceResponse;
+import io.flotilla.wire.message.SetBrokerStateRequest;
+import io.flotilla.wire.message.SetBrokerStateResponse;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator who decommissions brokers and puts them into maintenance. A decommissioned broker joins again with an empty disk. In
+ * the end every decommission must be complete, and the balancer must have no move left.
+ */
+@NullMarked
+public final class BalanceWorkload implements Workload {
+    private static final int TIMEOUT_MS = 8_000;
+    private static final long POLL_MS = 300;
+
+    private final SimClient client;
+    private final SimCluster cluster;
+    private final RandomGenerator random;
+    private MetadataImage newest = MetadataImage.EMPTY;
+    private boolean concluding;
+    private @Nullable String unfinished = "the balancer has not been asked for its plan";
+
+    public BalanceWorkload(SimClient client, SimCluster cluster) {
+        this.client = client;
+        this.cluster = cluster;
+        this.random = client.world().newRandom();
+    }
+
+    @Override
+    public void start() {
+        cluster.all()
+                .forEach(broker -> broker.onDecommission(() -> isDecommissioned(broker.id()), () -> rejoin(broker)));
+    }
+
+    private void rejoin(SimBroker broker) {
+        client.world().note("broker " + broker.id() + " is decommissioned and gets an empty disk");
+        broker.disk().erase();
+        client.world().after(random.nextLong(1_000) * SimWorld.MILLIS, broker::start);
+    }
+
+    private boolean isDecommissioned(int broker) {
+        for (SimBroker running : cluster.running()) {
+            MetadataImage image = running.broker().image();
+            newest = image.offset() > newest.offset() ? image : newest;
+        }
+        return newest.balance().isLeaving(broker) && !newest.brokers().containsKey(broker);
+    }
+
+    /** Starts the decommission of a broker, and at times cancels it. */
+    public void decommission(int broker) {
+        change(broker, BrokerState.DECOMMISSIONING, random.nextInt(3) == 0);
+    }
+
+    /** Puts some broker into maintenance for a while. */
+    public void maintain() {
+        change(anyBroker(), BrokerState.MAINTENANCE, true);
+    }
+
+    private void change(int broker, BrokerState state, boolean revert) {
+        client.after(0, () -> set(broker, BrokerState.ACTIVE, state));
+        if (revert) {
+            client.after(100 + random.nextLong(5_000), () -> set(broker, state, BrokerState.ACTIVE));
+        }
+    }
+
+    private void set(int broker, BrokerState from, BrokerState to) {
+        SetBrokerStateRequest request = new SetBrokerStateRequest(broker, to.code(), from.code(), false);
+        client.call(anyBroker(), request, SetBrokerStateResponse.class, TIMEOUT_MS, response -> client.world()
+                .note("broker " + broker + " to " + to.label() + ": " + response));
+    }
+
+    @Override
+    public void conclude() {
+        if (!concluding) {
+            concluding = true;
+            client.after(0, this::describe);
+        }
+    }
+
+    /** Goes on to the end of the run, because a request that was under way can still change a broker's state. */
+    private void describe() {
+        client.call(anyBroker(), new DescribeBalanceRequest(0), DescribeBalanceResponse.class, TIMEOUT_MS, response -> {
+            String problem = response == null ? "DescribeBalance gets no answer" : problem(response);
+            if (problem == null) {
+                plan();
+            } else {
+                report(problem);
+            }
+        });
+    }
+
+    private @Nullable String problem(DescribeBalanceResponse response) {
+        for (DescribeBalanceResponse.Broker broker : response.brokers()) {
+            if (broker.state() == BrokerState.MAINTENANCE.code()) {
+                set(broker.brokerId(), BrokerState.MAINTENANCE, BrokerState.ACTIVE);
+            }
+        }
+        boolean atRest = response.brokers().size() == cluster.size()
+                && response.moveCount() == 0
+                && response.brokers().stream()
+                        .allMatch(broker -> broker.state() == BrokerState.ACTIVE.code() && broker.totalBytes() > 0);
+        return atRest ? null : "the brokers are not at rest: " + response;
+    }
+
+    private void plan() {
+        client.call(anyBroker(), new RebalanceRequest(true, false, 10), RebalanceResponse.class, TIMEOUT_MS, plan -> {
+            boolean empty =
+                    plan != null && plan.errorCode() == 0 && plan.moves().isEmpty();
+            report(empty ? null : "the balancer still has moves: " + plan);
+        });
+    }
+
+    private void report(@Nullable String problem) {
+        unfinished = problem;
+        client.after(POLL_MS, this::describe);
+    }
+
+    private int anyBroker() {
+        return 1 + random.nextInt(cluster.size());
+    }
+
+    @Override
+    public @Nullable String unfinished() {
+        return unfinished;
+    }
+}

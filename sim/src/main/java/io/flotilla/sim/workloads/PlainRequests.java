@@ -1,0 +1,62 @@
+package io.flotilla.sim.workloads;
+
+import io.flotilla.check.Partition;
+import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimClient;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Requests for one partition, of clients without producer id and fetch session. */
+@NullMarked
+public final class PlainRequests {
+    private static final int FETCH_BYTES = 1 << 20;
+
+    private PlainRequests() {}
+
+    /** Returns a request with one record of zeros, for all replicas to acknowledge. */
+    static ProduceRequest produce(SimClient client, UUID topicId, Partition partition, int valueBytes, int timeoutMs) {
+        try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
+            builder.append(client.process().millis(), null, new byte[valueBytes]);
+            return ProduceRequest.builder()
+                    .acks((short) -1)
+                    .timeoutMs(timeoutMs)
+                    .topicData(List.of(ProduceRequest.Topic.builder()
+                            .topicId(topicId)
+                            .partitionData(List.of(new ProduceRequest.Partition(partition.number(), builder.build())))
+                            .build()))
+                    .build();
+        }
+    }
+
+    /** Returns a request that does not wait for records. */
+    public static FetchRequest fetch(UUID topicId, Partition partition, long offset) {
+        return FetchRequest.builder()
+                .maxBytes(FETCH_BYTES)
+                .topics(List.of(FetchRequest.Topic.builder()
+                        .topicId(topicId)
+                        .partitions(List.of(FetchRequest.Partition.builder()
+                                .partition(partition.number())
+                                .fetchOffset(offset)
+                                .partitionMaxBytes(FETCH_BYTES)
+                                .build()))
+                        .build()))
+                .build();
+    }
+
+    /** Returns the partition of the response to {@link #fetch}, or null after any error. */
+    public static FetchResponse.@Nullable Partition fetched(@Nullable FetchResponse response) {
+        if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
+            return null;
+        }
+        FetchResponse.Partition answer =
+                response.responses().get(0).partitions().get(0);
+        return answer.errorCode() == ErrorCode.NONE.code() ? answer : null;
+    }
+}

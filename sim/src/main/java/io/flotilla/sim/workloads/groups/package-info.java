@@ -1,0 +1,2 @@
+/** Simulated members of classic, consumer and streams groups. */
+package io.flotilla.sim.workloads.groups;

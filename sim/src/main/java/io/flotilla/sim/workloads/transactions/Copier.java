@@ -1,0 +1,135 @@
+package io.flotilla.sim.workloads.transactions;
+
+import io.flotilla.check.Event;
+import io.flotilla.check.History;
+import io.flotilla.check.Partition;
+import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.workloads.CoordinatorCalls;
+import io.flotilla.sim.workloads.Directory;
+import io.flotilla.sim.workloads.KeyedRecords;
+import io.flotilla.sim.workloads.PartitionReader;
+import io.flotilla.sim.workloads.transactions.TransactionalBatches.Write;
+import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
+import io.flotilla.sim.world.SimClient;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.OffsetFetchRequest;
+import io.flotilla.wire.message.OffsetFetchResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consume-transform-produce loop. It reads one partition with {@code read_committed}, writes a record for each one to a compacted
+ * partition, and commits its offset in the same transaction. After a start or an abort it goes on from its group's stable offset.
+ */
+@NullMarked
+final class Copier implements TransactionJob {
+    private static final String GROUP = "copier";
+    private static final int OFFSET_FETCH_VERSION = 9;
+    private static final int MAX_RECORDS = 20;
+
+    private final SimClient client;
+    private final History history;
+    private final Oracle oracle;
+    private final Partition input;
+    private final Partition output;
+    private final CoordinatorCalls group;
+    private final PartitionReader reader;
+
+    /** Read, and in no transaction yet. */
+    private final Deque<Event.Read> buffered = new ArrayDeque<>();
+
+    Copier(SimClient client, History history, Directory directory, Oracle oracle, Partition input, Partition output) {
+        this.client = client;
+        this.history = history;
+        this.oracle = oracle;
+        this.input = input;
+        this.output = output;
+        this.group = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, GROUP);
+        this.reader = new PartitionReader(
+                client, history, directory, input, oracle, PartitionReader.Reads.COMMITTED_ANYWHERE);
+        reader.deliverTo(buffered::addAll);
+    }
+
+    @Override
+    public void recover(Runnable ready) {
+        reader.stop();
+        buffered.clear();
+        OffsetFetchRequest request = OffsetFetchRequest.builder()
+                .requireStable(true)
+                .groups(List.of(OffsetFetchRequest.Group.builder()
+                        .groupId(GROUP)
+                        .topics(List.of(OffsetFetchRequest.GroupTopic.builder()
+                                .name(input.topic())
+                                .partitionIndexes(List.of(input.number()))
+                                .build()))
+                        .build()))
+                .build();
+        group.call(request, OFFSET_FETCH_VERSION, OffsetFetchResponse.class, Copier::errorOf, answer -> {
+            if (answer.error() == ErrorCode.NONE) {
+                reader.start(Math.max(0, partitionOf(answer.response()).committedOffset()));
+                ready.run();
+            } else {
+                client.world().fail(client.name() + ": OffsetFetch fails with " + answer.error(), null);
+            }
+        });
+    }
+
+    private static int errorOf(OffsetFetchResponse response) {
+        short error = response.groups().get(0).errorCode();
+        return error != ErrorCode.NONE.code() ? error : partitionOf(response).errorCode();
+    }
+
+    private static OffsetFetchResponse.GroupPartition partitionOf(OffsetFetchResponse response) {
+        return response.groups().get(0).topics().get(0).partitions().get(0);
+    }
+
+    @Override
+    public boolean hasWork(boolean concluded) {
+        return !buffered.isEmpty();
+    }
+
+    @Override
+    public void write(
+            TransactionalProducer producer, boolean concluding, long deliveryTimeoutMs, Consumer<Status> done) {
+        List<String> keys = new ArrayList<>();
+        long next = 0;
+        while (!buffered.isEmpty() && keys.size() < MAX_RECORDS) {
+            Event.Read read = buffered.remove();
+            history.add(new Event.Transformed(producer.transaction(), input, read.key(), read.offset()));
+            keys.add(producer.transaction() + "<" + read.key());
+            next = read.offset() + 1;
+        }
+        long offset = next;
+        producer.send(
+                List.of(new Write(output, keys, KeyedRecords.unique(output, keys))), deliveryTimeoutMs, status -> {
+                    if (status == Status.OK) {
+                        producer.sendOffset(GROUP, input, offset, done);
+                    } else {
+                        done.accept(status);
+                    }
+                });
+    }
+
+    @Override
+    public boolean avoidsExposure() {
+        return true;
+    }
+
+    @Override
+    public @Nullable String unfinished() {
+        return reader.isRunning() && reader.position() >= oracle.highWatermark(input)
+                ? null
+                : "has read " + input + " up to " + reader.position() + ": " + reader.trouble() + "; "
+                        + group.trouble();
+    }
+
+    @Override
+    public void close() {
+        reader.stop();
+    }
+}

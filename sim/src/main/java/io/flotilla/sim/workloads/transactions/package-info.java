@@ -1,0 +1,2 @@
+/** Simulated transactional applications. */
+package io.flotilla.sim.workloads.transactions;

@@ -1,0 +1,245 @@
+package io.flotilla.sim.world;
+
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.BrokerTestHooks;
+import io.flotilla.broker.StartException;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.replica.Rules;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** A machine with a disk, and the broker that runs on it, most of the time. */
+public final class SimBroker {
+    private final int id;
+    private final SimWorld world;
+    private final SimNetwork network;
+    private final BrokerConfig config;
+    private final Metrics metrics;
+    private final SimDisk disk;
+    private final int loops;
+    private final Variant variant;
+    private SimObjectStore objectStore;
+    private SimProcess process;
+    private Broker broker;
+    private boolean stopping;
+    /** How often the disk had failed when the process started. */
+    private int failuresBefore;
+
+    private int failedReadsBefore;
+
+    /** The same of its shortages, apart from one that was not over. */
+    private int shortagesBefore;
+
+    private long diskDelay = 100_000;
+    private Runnable observer = () -> {};
+    private BooleanSupplier decommissioned = () -> false;
+    private Runnable afterDecommission = () -> {};
+
+    public SimBroker(
+            int id,
+            SimWorld world,
+            SimNetwork network,
+            Metrics metrics,
+            int loops,
+            Map<String, String> properties,
+            Variant variant) {
+        this.id = id;
+        this.world = world;
+        this.network = network;
+        this.metrics = metrics;
+        this.loops = loops;
+        this.variant = variant;
+        this.config = BrokerConfig.of(properties);
+        this.disk = new SimDisk(world, config.logDirs());
+    }
+
+    public int id() {
+        return id;
+    }
+
+    public static String host(int id) {
+        return "10.0.0." + id;
+    }
+
+    public String host() {
+        return host(id);
+    }
+
+    public Metrics metrics() {
+        return metrics;
+    }
+
+    public SimDisk disk() {
+        return disk;
+    }
+
+    /** The running process, or null. */
+    public SimProcess process() {
+        return process;
+    }
+
+    /** The running broker, or null. */
+    public Broker broker() {
+        return broker;
+    }
+
+    public boolean isRunning() {
+        return broker != null;
+    }
+
+    public boolean isReady() {
+        return broker != null && broker.ready().isDone();
+    }
+
+    /** It was told to stop, and its process has not ended yet. */
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    /** Its disk has not failed since the process started. */
+    public boolean hasGoodDisk() {
+        return disk.failures() == failuresBefore;
+    }
+
+    /** Could not read something since the process started: what it was opening then stays closed until a restart. */
+    public boolean hasFailedToRead() {
+        return disk.failedReads() > failedReadsBefore;
+    }
+
+    /** Runs on a disk that it takes for broken, which only a restart changes. */
+    public boolean hasFailedDisk() {
+        if (broker == null) {
+            return false;
+        }
+        boolean replicaGivenUp = (!hasGoodDisk() || hasFailedToRead())
+                && !broker.replicas().damaged().isEmpty();
+        return replicaGivenUp || broker.replicas().directories().failed() > 0;
+    }
+
+    /** About how long the disk takes for a task, in nanoseconds, from the next start on. */
+    public void setDiskDelay(long nanos) {
+        diskDelay = nanos;
+    }
+
+    /** The process may stop by itself while {@code isDecommissioned} holds; {@code then} runs when it has. */
+    public void onDecommission(BooleanSupplier isDecommissioned, Runnable then) {
+        decommissioned = isDecommissioned;
+        afterDecommission = then;
+    }
+
+    /** The store of tiered storage, from the next start on. */
+    public void setObjectStore(SimObjectStore store) {
+        objectStore = store;
+    }
+
+    /** Told after each thing that the broker did. */
+    public void observe(Runnable newObserver) {
+        observer = newObserver;
+    }
+
+    /** Every second broker holds so little that its producers and coordinators meet backpressure all the time. */
+    private Rules rules() {
+        return id % 2 == 0 ? variant.rules().withMaxUnsettledBytes(256) : variant.rules();
+    }
+
+    public void start() {
+        if (process != null) {
+            return;
+        }
+        SimProcess started = new SimProcess("broker " + id, world, loops);
+        process = started;
+        started.setUsualDiskDelay(diskDelay);
+        started.observe(observer);
+        world.note("broker " + id + " starts");
+        failuresBefore = disk.failures();
+        failedReadsBefore = disk.failedReads();
+        shortagesBefore = disk.shortages() - (disk.isShort() ? 1 : 0);
+        world.enter(started, null);
+        try {
+            broker = BrokerTestHooks.start(
+                    config,
+                    started.environment(
+                            network.port(started, host()), variant.disk().apply(disk.files()), objectStore),
+                    metrics,
+                    rules());
+            broker.closed().thenRun(() -> exited(started));
+        } catch (SimCrash e) {
+            // Crashed while it read its disk.
+        } catch (StartException e) {
+            if (started.isAlive() && hasGoodDisk() && !hasFailedToRead() && !disk.isShort()) {
+                world.fail("broker " + id + " cannot start: " + e.getMessage(), e);
+            }
+            end("cannot start", true);
+        } finally {
+            world.enter(null, null);
+        }
+        if (!started.isAlive()) {
+            broker = null;
+        }
+    }
+
+    /** The process is killed: what it has written stays, synced or not. */
+    public void kill() {
+        end("is killed", true);
+    }
+
+    /** The machine loses power: of what was not synced some is kept, some lost, some torn. */
+    public void losePower() {
+        end("loses power", false);
+    }
+
+    private void end(String how, boolean hasPower) {
+        if (process == null) {
+            return;
+        }
+        world.note("broker " + id + " " + how);
+        process.die();
+        if (hasPower) {
+            disk.killProcess();
+        } else {
+            disk.losePower();
+        }
+        network.ended(process, host(), hasPower);
+        forget();
+    }
+
+    private void forget() {
+        process = null;
+        broker = null;
+        stopping = false;
+        disk.cancelCrash();
+    }
+
+    /** Begins to stop in good order. */
+    public void stop() {
+        if (broker == null || stopping) {
+            return;
+        }
+        stopping = true;
+        world.note("broker " + id + " is told to stop");
+        broker.stop();
+    }
+
+    /** The process has ended by itself. */
+    private void exited(SimProcess ended) {
+        world.after(0, () -> {
+            if (process == ended) {
+                // One that cannot read its logs while it starts gives up, as at the limit of its open files.
+                boolean couldNotStart = hasFailedToRead() && !isReady();
+                boolean isRetired = decommissioned.getAsBoolean();
+                if (!stopping && !isRetired && hasGoodDisk() && !couldNotStart && disk.shortages() == shortagesBefore) {
+                    world.fail("broker " + id + " has stopped though nobody told it to", null);
+                }
+                world.note("broker " + id + " has stopped");
+                ended.die();
+                disk.killProcess();
+                network.ended(ended, host(), true);
+                forget();
+                if (isRetired) {
+                    afterDecommission.run();
+                }
+            }
+        });
+    }
+}

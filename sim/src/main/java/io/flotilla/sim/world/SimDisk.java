@@ -1,0 +1,296 @@
+package io.flotilla.sim.world;
+
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.TooManyOpenFilesException;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.redo.RedoJournal;
+import io.flotilla.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** The disk of one machine: outlives its processes, and fails as it is told to. */
+public final class SimDisk {
+    private static final Path ROOT = Path.of("/");
+    private static final List<Operation> CHANGES =
+            Arrays.stream(Operation.values()).filter(Operation::isChange).toList();
+
+    private final List<Path> directories;
+    private final SimWorld world;
+    private final RandomGenerator random;
+    private MemoryFileSystem files = new MemoryFileSystem();
+
+    /** What was on the disks before this one. */
+    private final List<MemoryFileSystem> earlier = new ArrayList<>();
+
+    private long untilCrash = -1;
+    private Runnable crash;
+    /** The log directory in which the next operation of a kind fails, or null. */
+    private Path failing;
+
+    private Operation failingOperation;
+    /** The file of which the next read fails, or null. */
+    private Path unreadable;
+
+    private int failures;
+    private int failedReads;
+    /** Flipped bits and bad sectors. */
+    private int damages;
+
+    private int badSectors;
+
+    private int shortages;
+    private boolean full;
+    private boolean opensNothing;
+
+    /** @param directories the log directories on it */
+    SimDisk(SimWorld world, List<Path> directories) {
+        this.world = world;
+        this.directories = directories;
+        this.random = world.newRandom();
+        files.setFaults(this::before);
+    }
+
+    public FileSystem files() {
+        return files;
+    }
+
+    /** Has the machine crash before one of the next operations on its disk that change it: a save point. */
+    public void crashAtOperation(int operations, Runnable how) {
+        untilCrash = operations;
+        crash = how;
+    }
+
+    /** Calls off a crash that has not come yet. */
+    void cancelCrash() {
+        untilCrash = -1;
+    }
+
+    /** The next sync in one of the log directories, or other change there, fails, and what it was to write is lost. */
+    public void failNextChange(RandomGenerator chance) {
+        failing = directories.get(chance.nextInt(directories.size()));
+        failingOperation = chance.nextBoolean() ? Operation.SYNC : CHANGES.get(chance.nextInt(CHANGES.size()));
+    }
+
+    /** How often it has failed so far. */
+    int failures() {
+        return failures;
+    }
+
+    /** How often a read has failed so far, which a broker must survive unless it is opening its logs. */
+    int failedReads() {
+        return failedReads;
+    }
+
+    /** Works from now on. */
+    public void heal() {
+        failing = null;
+        unreadable = null;
+        cancelCrash();
+        makeRoom();
+        openFiles(true);
+    }
+
+    /** Whether files can be opened from now on. */
+    public void openFiles(boolean can) {
+        opensNothing = !can;
+        shortages += can ? 0 : 1;
+    }
+
+    /** Whether it has done all that it was told to so far, and kept it. */
+    public boolean isSound() {
+        return failures == 0 && failedReads == 0 && damages == 0;
+    }
+
+    /** Whether there was a sector that it did not give: then a log that ends there stops, and is opened again. */
+    public boolean hasHadBadSectors() {
+        return badSectors > 0;
+    }
+
+    /** How often it was full, or no files could be opened, so far. */
+    int shortages() {
+        return shortages;
+    }
+
+    /** Whether some things cannot be done for the time being. */
+    public boolean isShort() {
+        return full || opensNothing;
+    }
+
+    /** Leaves room for so many bytes more. */
+    public void fill(long room) {
+        full = true;
+        shortages++;
+        files.setCapacity(Long.MAX_VALUE);
+        files.setCapacity(Long.MAX_VALUE - files.freeSpace(ROOT) + room);
+    }
+
+    /** There is room again. */
+    public void makeRoom() {
+        full = false;
+        files.setCapacity(Long.MAX_VALUE);
+    }
+
+    /** Flips a bit of a file that partitions depend on, if there is one; as a rule of a log, which may fail to be read instead. */
+    public void damage() {
+        try {
+            List<Path> candidates = new ArrayList<>();
+            boolean logsOnly = random.nextInt(4) > 0;
+            for (Path directory : directories) {
+                if (files.exists(directory)) {
+                    addFiles(directory, logsOnly, candidates);
+                }
+            }
+            if (!candidates.isEmpty()) {
+                Path file = candidates.get(random.nextInt(candidates.size()));
+                if (logsOnly && random.nextInt(4) == 0) {
+                    unreadable = file;
+                } else {
+                    flipBit(file);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void addFiles(Path logDirectory, boolean logsOnly, List<Path> found) throws IOException {
+        List<Path> journals = List.of(
+                logDirectory.resolve(HardStateJournal.FILE),
+                RedoJournal.file(logDirectory, 0),
+                RedoJournal.file(logDirectory, 1));
+        for (Path journal : journals) {
+            if (!logsOnly && files.exists(journal)) {
+                found.add(journal);
+            }
+        }
+        for (String name : files.list(logDirectory)) {
+            Path directory = logDirectory.resolve(name);
+            if (name.matches("[\\w]+-\\d+") && files.exists(directory.resolve("partition.metadata"))) {
+                files.list(directory).stream()
+                        .filter(file -> file.endsWith(SegmentFiles.LOG) || !logsOnly && isRebuilt(file))
+                        .forEach(file -> found.add(directory.resolve(file)));
+            }
+        }
+    }
+
+    /** Whether what a file of a partition holds can be made again from its log. */
+    private static boolean isRebuilt(String file) {
+        return file.endsWith(SegmentFiles.INDEX)
+                || file.endsWith(SegmentFiles.TIME_INDEX)
+                || file.endsWith(SegmentFiles.SNAPSHOT);
+    }
+
+    /**
+     * Makes a sector of a log bad, if there is one.
+     *
+     * @param isInUse whether there is a process: it would not go on without the end of its metadata
+     */
+    public void spoil(boolean isInUse) {
+        try {
+            List<Path> logs = new ArrayList<>();
+            for (Path directory : directories) {
+                if (files.exists(directory)) {
+                    addFiles(directory, true, logs);
+                }
+            }
+            List<Path> onDisk = logs.stream()
+                    .filter(log -> !isInUse || !isMetadata(log) || logs.stream().anyMatch(other -> isLater(other, log)))
+                    .toList();
+            Path file = onDisk.isEmpty() ? null : onDisk.get(random.nextInt(onDisk.size()));
+            if (file != null && size(file) > 0) {
+                long position = random.nextLong(size(file));
+                files.spoil(file, position);
+                damages++;
+                badSectors++;
+                world.note("the sector around byte " + position + " of " + file + " is bad");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean isMetadata(Path log) {
+        return log.getParent().endsWith("__cluster_metadata-0");
+    }
+
+    private static boolean isLater(Path segment, Path other) {
+        return segment.getParent().equals(other.getParent()) && segment.compareTo(other) > 0;
+    }
+
+    private long size(Path file) throws IOException {
+        try (FileHandle handle = files.open(file, FileSystem.Access.READ)) {
+            return handle.size();
+        }
+    }
+
+    private void flipBit(Path file) throws IOException {
+        long size = size(file);
+        if (size == 0) {
+            return;
+        }
+        long position = random.nextLong(size);
+        files.flip(file, position, 1 << random.nextInt(8));
+        damages++;
+        world.note("a bit of " + file + " flips at byte " + position + " of " + size);
+    }
+
+    void losePower() {
+        files.powerLoss(random);
+    }
+
+    void killProcess() {
+        files.killProcess();
+    }
+
+    /** The machine starts over with an empty disk, and gets none of its earlier ones back. */
+    public void erase() {
+        earlier.clear();
+        replace();
+        earlier.clear();
+    }
+
+    /** Another disk takes this one's place: an empty one, or one of those before, as it was. Returns which, for people. */
+    public String replace() {
+        boolean isEmpty = earlier.isEmpty() || random.nextBoolean();
+        MemoryFileSystem next = isEmpty ? new MemoryFileSystem() : earlier.remove(random.nextInt(earlier.size()));
+        earlier.add(files);
+        files = next;
+        files.setFaults(this::before);
+        heal();
+        return isEmpty ? "an empty disk" : "a disk again that it had before";
+    }
+
+    private void before(Operation operation, Path path) throws IOException {
+        SimProcess process = world.current();
+        if (process != null && !process.isAlive()) {
+            throw new SimCrash();
+        }
+        if (operation.isChange() && untilCrash >= 0 && untilCrash-- == 0) {
+            crash.run();
+            throw new SimCrash();
+        }
+        if (process != null && opensNothing && operation.opens()) {
+            throw new TooManyOpenFilesException(path, null);
+        }
+        if (process != null && operation == Operation.READ && path.equals(unreadable)) {
+            unreadable = null;
+            failedReads++;
+            world.note("a read of " + path + " fails");
+            throw new IOException("simulated failure to read");
+        }
+        if (failing != null && operation == failingOperation && path.startsWith(failing)) {
+            failing = null;
+            failures++;
+            world.note(operation + " of " + path + " fails");
+            throw new IOException("simulated failure of the disk");
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.flotilla.sim.world;
+
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.ObjectStoreException.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The object store that all brokers of a simulation share. It can be slow, and a change that fails may have no effect, have taken effect,
+ * or take effect seconds later.
+ */
+@NullMarked
+public final class SimObjectStore implements ObjectStore {
+    /** Few, so that listings have several pages. */
+    private static final int PAGE_KEYS = 7;
+
+    private static final long USUAL_DELAY = 4 * SimWorld.MILLIS;
+    private static final long MAX_LATE = 3 * SimWorld.SECOND;
+
+    private final SimWorld world;
+    private final RandomGenerator random;
+    private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+    private final Set<String> everWritten = new HashSet<>();
+    private Consumer<String> beforeDelete = key -> {};
+    private long delayNanos = USUAL_DELAY;
+    private double failureRate;
+    private boolean refusesDeletes;
+    private int lateChanges;
+
+    public SimObjectStore(SimWorld world) {
+        this.world = world;
+        this.random = world.newRandom();
+    }
+
+    /** The objects by key. */
+    public NavigableMap<String, byte[]> objects() {
+        return objects;
+    }
+
+    /** Whether a change that timed out has yet to take effect. */
+    public boolean hasLateChanges() {
+        return lateChanges > 0;
+    }
+
+    public void beforeDelete(Consumer<String> check) {
+        beforeDelete = check;
+    }
+
+    /** Makes this share of all calls fail, from 0 to 1. */
+    public void fail(double rate) {
+        failureRate = rate;
+    }
+
+    /** As if the brokers lacked the permission. */
+    public void refuseDeletes() {
+        refusesDeletes = true;
+    }
+
+    public void slowDown(long nanos) {
+        delayNanos = nanos;
+    }
+
+    public void heal() {
+        delayNanos = USUAL_DELAY;
+        failureRate = 0;
+        refusesDeletes = false;
+    }
+
+    /** How long the next call takes, in nanoseconds. */
+    long nextDelay() {
+        return delayNanos / 2 + random.nextLong(delayNanos);
+    }
+
+    @Override
+    public void put(String key, Content content) throws ObjectStoreException {
+        byte[] bytes;
+        try (InputStream in = content.open()) {
+            bytes = in.readAllBytes();
+        } catch (IOException e) {
+            throw new ObjectStoreException(Kind.UNAVAILABLE, "cannot read the content of " + key, e);
+        }
+        change(() -> {
+            if (!everWritten.add(key) && key.endsWith(".records")) {
+                world.fail("object " + key + " is written twice", null);
+            }
+            objects.put(key, bytes);
+        });
+    }
+
+    @Override
+    public ByteBuffer get(String key, long position, int length) throws ObjectStoreException {
+        mayFail();
+        byte[] bytes = objects.get(key);
+        if (bytes == null) {
+            throw new ObjectStoreException(Kind.NOT_FOUND, key + " does not exist");
+        }
+        int from = (int) Math.min(position, bytes.length);
+        return ByteBuffer.wrap(bytes.clone(), from, Math.min(length, bytes.length - from))
+                .slice();
+    }
+
+    @Override
+    public Page list(String prefix, String after) throws ObjectStoreException {
+        mayFail();
+        List<Listed> found = objects.tailMap(after, false).entrySet().stream()
+                .filter(object -> object.getKey().startsWith(prefix))
+                .map(object -> new Listed(object.getKey(), object.getValue().length))
+                .toList();
+        return new Page(found.subList(0, Math.min(found.size(), PAGE_KEYS)), found.size() > PAGE_KEYS);
+    }
+
+    @Override
+    public void delete(List<String> keys) throws ObjectStoreException {
+        if (refusesDeletes) {
+            throw new ObjectStoreException(Kind.REFUSED, "access denied");
+        }
+        change(() -> keys.forEach(key -> {
+            beforeDelete.accept(key);
+            objects.remove(key);
+        }));
+    }
+
+    private void change(Runnable effect) throws ObjectStoreException {
+        try {
+            mayFail();
+        } catch (ObjectStoreException e) {
+            int fate = random.nextInt(3);
+            if (fate == 0) {
+                effect.run();
+            } else if (fate == 1) {
+                lateChanges++;
+                world.after(random.nextLong(MAX_LATE), () -> {
+                    lateChanges--;
+                    effect.run();
+                });
+            }
+            throw e;
+        }
+        effect.run();
+    }
+
+    private void mayFail() throws ObjectStoreException {
+        if (failureRate > 0 && random.nextDouble() < failureRate) {
+            throw new ObjectStoreException(Kind.UNAVAILABLE, "the simulated store timed out");
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.flotilla.sim.world;
+
+import io.flotilla.broker.replica.Rules;
+import io.flotilla.broker.txn.TransactionRules;
+import io.flotilla.log.fs.FileSystem;
+import java.util.function.UnaryOperator;
+
+/**
+ * What brokers a simulation runs: the right ones, or in tests of the simulator itself wrong ones, by their rules or by what they
+ * make of their disk.
+ *
+ * @param mostDrift how much faster or slower than true time clocks run at most
+ * @param disk stands between a broker and its disk: a call that it swallows is one that the broker forgets to make
+ */
+public record Variant(Rules rules, UnaryOperator<FileSystem> disk, double mostDrift) {
+    /** Between two clocks that is less than the tenth that leases allow for. */
+    public static final double SAFE_DRIFT = 0.04;
+
+    public static final Variant RIGHT = new Variant(Rules.ALL, UnaryOperator.identity(), SAFE_DRIFT);
+
+    /** The same brokers with another first epoch for transactional ids, unless their coordinator is what is wrong. */
+    public Variant startingAtEpoch(int epoch) {
+        return rules.transactions() == TransactionRules.TRANSACTIONS
+                ? new Variant(rules.withTransactions(TransactionRules.startingAtEpoch(epoch)), disk, mostDrift)
+                : this;
+    }
+}

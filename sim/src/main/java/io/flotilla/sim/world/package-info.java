@@ -1,0 +1,2 @@
+/** The simulated ports: time, processes, network, disks and the object store, and the brokers and clients that run on them. */
+package io.flotilla.sim.world;
