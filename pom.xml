@@ -305,7 +305,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Fuzzes one parser instead of running tests; see docs/testing.md. -->
+    <!-- Fuzzes one parser instead of running tests; see docs/internals/testing.md. -->
     <profile>
       <id>fuzz</id>
       <modules>

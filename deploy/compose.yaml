@@ -1,4 +1,4 @@
-# Three Flotilla brokers for development, without security. docs/docker.md has more.
+# Three Flotilla brokers for development, without security. docs/start/docker.md has more.
 #
 #   docker compose -f deploy/compose.yaml up                         builds the image on first use
 #   docker compose -f deploy/compose.yaml --profile prometheus up    adds Prometheus at http://127.0.0.1:9090

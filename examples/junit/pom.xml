@@ -5,7 +5,7 @@
   <groupId>com.example</groupId>
   <artifactId>flotilla-junit-example</artifactId>
   <version>1.0</version>
-  <description>Tests with Flotilla's test kit. Install the kit first; see docs/testkit.md.</description>
+  <description>Tests with Flotilla's test kit. Install the kit first; see docs/start/testkit.md.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains how to install, secure, scale and upgrade a release.
+# docs/operate/kubernetes.md explains how to install, secure, scale and upgrade a release.
 
 image:
   # Required: where you pushed the image that the project's Dockerfile builds.

@@ -1,4 +1,4 @@
-# What a cluster saves in the object store so that another can restore its tiered topics; see docs/tiered-formats.md.
+# What a cluster saves in the object store so that another can restore its tiered topics; see docs/internals/tiered-formats.md.
 
 data SavedTopic versions 0 flexible 0+
   name               string

@@ -98,7 +98,7 @@ final class CommonOptions {
             names = "--docs",
             paramLabel = "FILE",
             description = "The page whose parts are made anew; pictures and raw figures go beside it (default:"
-                    + " docs/benchmarks.md of the checkout; docs/scaling.md for scale).")
+                    + " docs/internals/benchmarks.md of the checkout; docs/operate/scaling.md for scale).")
     private Path docs;
 
     @Option(names = "--no-docs", description = "Print only.")
@@ -235,7 +235,7 @@ final class CommonOptions {
 
     /** The page to write; empty for none. */
     Optional<Path> docs(Path home) {
-        return docs(home, "benchmarks.md");
+        return docs(home, "internals/benchmarks.md");
     }
 
     /** The page to write, which is {@code defaultPage} in the checkout's docs unless the user names one; empty for none. */

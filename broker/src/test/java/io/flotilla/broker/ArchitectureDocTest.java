@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the types named in {@code docs/architecture.md} and {@code docs/replication.md} exist. */
+/** Checks that the types named in {@code docs/internals/architecture.md} and {@code docs/internals/replication.md} exist. */
 class ArchitectureDocTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern TYPE = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z][A-Za-z]+)`");
@@ -21,8 +21,8 @@ class ArchitectureDocTest {
     @Test
     void everyTypeItNamesExists() throws IOException {
         Set<String> named = new TreeSet<>();
-        Matcher types = TYPE.matcher(Files.readString(ROOT.resolve("docs/architecture.md"))
-                + Files.readString(ROOT.resolve("docs/replication.md")));
+        Matcher types = TYPE.matcher(Files.readString(ROOT.resolve("docs/internals/architecture.md"))
+                + Files.readString(ROOT.resolve("docs/internals/replication.md")));
         while (types.find()) {
             named.add(types.group(1));
         }

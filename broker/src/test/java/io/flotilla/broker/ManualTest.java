@@ -19,7 +19,7 @@ class ManualTest {
     private static final Path README = Path.of("..", "README.md");
     private static final Path DOCS = Path.of("..", "docs");
     private static final List<Path> GENERATED_REFERENCES =
-            List.of(DOCS.resolve("configuration.md"), DOCS.resolve("commands.md"));
+            List.of(DOCS.resolve("reference/configuration.md"), DOCS.resolve("reference/commands.md"));
 
     private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
@@ -27,7 +27,7 @@ class ManualTest {
     private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
 
     static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.list(DOCS)) {
+        try (Stream<Path> files = Files.walk(DOCS)) {
             Stream<Path> docs = files.filter(file -> file.toString().endsWith(".md"));
             return Stream.concat(Stream.of(README), docs.sorted()).toList();
         }

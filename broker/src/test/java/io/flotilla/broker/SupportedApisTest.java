@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the API table of the compatibility page against a broker; {@code -Dflotilla.docs.write=true} regenerates it. */
 class SupportedApisTest {
-    private static final Path PAGE = Path.of("..", "docs", "compatibility.md");
+    private static final Path PAGE = Path.of("..", "docs", "develop", "compatibility.md");
     private static final String BEGIN = "<!-- generated from what a broker announces -->\n";
     private static final String END = "<!-- end of what is generated -->\n";
 
@@ -53,7 +53,8 @@ class SupportedApisTest {
             return;
         }
         assertThat(text.substring(from, to))
-                .as("docs/compatibility.md; run this test with -Dflotilla.docs.write=true to bring it up to date")
+                .as(
+                        "docs/develop/compatibility.md; run this test with -Dflotilla.docs.write=true to bring it up to date")
                 .isEqualTo(table);
     }
 

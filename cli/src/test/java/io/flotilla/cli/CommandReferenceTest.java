@@ -19,9 +19,9 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Every command has help and an example, and {@code docs/commands.md} shows them. {@code -Dflotilla.docs.write=true} rewrites it. */
+/** Every command has help and an example, and {@code docs/reference/commands.md} shows them. {@code -Dflotilla.docs.write=true} rewrites it. */
 class CommandReferenceTest extends CommandFixture {
-    private static final Path PAGE = Path.of("..", "docs", "commands.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
     private static final List<String> CLUSTER_OPTIONS = List.of("--bootstrap-server", "--command-config");
     private static final Pattern INVOCATION = Pattern.compile("flotilla ([^|)>]+)");
     private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The walls of {@code docs/architecture.md}: who may know whom, and who may ask the world for time, threads, chance and files. */
+/** The walls of {@code docs/internals/architecture.md}: who may know whom, and who may ask the world for time, threads, chance and files. */
 @AnalyzeClasses(
         packages = "io.flotilla",
         importOptions = {DoNotIncludeTests.class, WallsTest.NoTestJars.class})

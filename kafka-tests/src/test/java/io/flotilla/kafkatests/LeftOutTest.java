@@ -37,11 +37,11 @@ class LeftOutTest {
         Map<String, Long> counts = kafkasTests()
                 .map(test -> leftOut.reason(test).orElse("run").split(":", 2)[0])
                 .collect(Collectors.groupingBy(kind -> kind, Collectors.counting()));
-        List<String> rows = Files.readAllLines(Path.of("../docs/compatibility.md"));
+        List<String> rows = Files.readAllLines(Path.of("../docs/develop/compatibility.md"));
 
         counts.forEach((kind, count) -> assertThat(
                         rows.stream().anyMatch(row -> row.startsWith("| `" + kind + "` | " + count + " |")))
-                .as("docs/compatibility.md gives these counts: %s", counts)
+                .as("docs/develop/compatibility.md gives these counts: %s", counts)
                 .isTrue());
     }
 

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The properties that the kit gives a broker before a test's own apply. docs/testkit.md lists them. */
+/** The properties that the kit gives a broker before a test's own apply. docs/start/testkit.md lists them. */
 final class BrokerDefaults {
     /** The kit's ports, disks and faults depend on these, so a test cannot set them. */
     static final Set<String> RESERVED =

@@ -155,6 +155,8 @@ public final class ConfigReader {
         if (nearest == null && TopicProperties.all().containsKey(name)) {
             return "; it is a setting of topics";
         }
-        return nearest != null ? "; did you mean " + nearest + "?" : "; docs/configuration.md lists all of them";
+        return nearest != null
+                ? "; did you mean " + nearest + "?"
+                : "; docs/reference/configuration.md lists all of them";
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The metrics of a broker; {@code docs/metrics.md} explains each name. The fields are those of the core; a component registers
+ * The metrics of a broker; {@code docs/reference/metrics.md} explains each name. The fields are those of the core; a component registers
  * its own through {@link #counter} and {@link #gauge}. Thread-safe.
  *
  * <p>None has exemplars: the text format leaves them out, and to sample them each counter would wake a timer thread.

@@ -102,7 +102,7 @@ class BrokerConfigTest {
             zookeeper.conect          | did you mean zookeeper.connect?
             KAFKA_NUM_PARTITIONS      | did you mean num.partitions?
             cleanup.polcy             | did you mean log.cleanup.policy?
-            something.else            | docs/configuration.md lists all of them
+            something.else            | docs/reference/configuration.md lists all of them
             """)
     void anUnknownPropertyIsRefusedWithTheNearestName(String name, String hint) {
         assertThat(problems(Map.of("node.id", "1", name, "1")))

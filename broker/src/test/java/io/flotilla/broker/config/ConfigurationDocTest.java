@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds {@code docs/configuration.md} to the definitions; with {@code -Dflotilla.docs.write=true} writes it anew. */
+/** Holds {@code docs/reference/configuration.md} to the definitions; with {@code -Dflotilla.docs.write=true} writes it anew. */
 class ConfigurationDocTest {
     private static final Path PROJECT = Path.of("..");
     private static final String BEGIN = "<!-- generated from BrokerProperties and TopicProperties -->\n";
@@ -29,7 +29,7 @@ class ConfigurationDocTest {
 
     @Test
     void theDocumentedTablesAreTheDefinedOnes() throws IOException {
-        Path file = PROJECT.resolve("docs/configuration.md");
+        Path file = PROJECT.resolve("docs/reference/configuration.md");
         String text = Files.readString(file);
         int from = text.indexOf(BEGIN) + BEGIN.length();
         int to = text.indexOf(END);
@@ -39,7 +39,8 @@ class ConfigurationDocTest {
             return;
         }
         assertThat(text.substring(from, to))
-                .as("docs/configuration.md; run this test with -Dflotilla.docs.write=true to bring it up to date")
+                .as(
+                        "docs/reference/configuration.md; run this test with -Dflotilla.docs.write=true to bring it up to date")
                 .isEqualTo(tables);
     }
 

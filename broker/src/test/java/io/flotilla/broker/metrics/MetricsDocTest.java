@@ -21,9 +21,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Holds {@code docs/metrics.md} to the registry: the same names, of the same types. Prometheus documents its own. */
+/** Holds {@code docs/reference/metrics.md} to the registry: the same names, of the same types. Prometheus documents its own. */
 class MetricsDocTest {
-    private static final Path PAGE = Path.of("..", "docs", "metrics.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z_]+)` \\| (\\w+) \\| \\S.*\\|$");
 
     /** Components register their metrics when a broker builds them. */

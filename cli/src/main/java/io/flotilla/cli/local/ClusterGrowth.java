@@ -37,8 +37,9 @@ public final class ClusterGrowth {
         Map<String, String> copied = template.config().explicit();
         if (NOT_COPYABLE.stream().anyMatch(copied::containsKey)
                 || copied.getOrDefault("listeners", "").split(",", -1).length > 1) {
-            throw new LocalClusterException("broker " + template.id() + " has several listeners or one of "
-                    + NOT_COPYABLE + ", so it cannot be copied; see docs/operations.md for adding a broker yourself");
+            throw new LocalClusterException(
+                    "broker " + template.id() + " has several listeners or one of " + NOT_COPYABLE
+                            + ", so it cannot be copied; see docs/operate/operations.md for adding a broker yourself");
         }
         int lastId = firstId + count - 1;
         List<HostPort> addresses = new ArrayList<>(List.of(template.config().listener(), template.metricsAddress()));

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         name = "start",
         description = {
             "Run one broker in the foreground until SIGTERM or Ctrl-C, which stop it cleanly.",
-            "docs/configuration.md lists the properties."
+            "docs/reference/configuration.md lists the properties."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:stopped as asked", "1:could not start, or had to stop", "2:the configuration is refused"})

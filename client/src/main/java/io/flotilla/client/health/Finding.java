@@ -22,7 +22,8 @@ public record Finding(Kind kind, String message, List<String> partitions) {
     /** What a finding is about. Scripts match these names, so they never change. */
     public enum Kind {
         METADATA_LEADERLESS(
-                Severity.CRITICAL, "Start a majority of the metadata voters. If they are lost, see docs/recovery.md."),
+                Severity.CRITICAL,
+                "Start a majority of the metadata voters. If they are lost, see docs/operate/recovery.md."),
         LEADERLESS(Severity.CRITICAL, Kind.EXPLAIN),
         BELOW_MIN_IN_SYNC(Severity.CRITICAL, Kind.EXPLAIN),
         RECORDS_CORRUPT(Severity.CRITICAL, Kind.EXPLAIN),
@@ -30,16 +31,17 @@ public record Finding(Kind kind, String message, List<String> partitions) {
         BROKER_DOWN(Severity.WARNING, "Start it, or remove it with `flotilla broker decommission`."),
         UNDER_REPLICATED(Severity.WARNING, Kind.EXPLAIN),
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
-        DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/recovery.md."),
+        DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
         STORE_UNREACHABLE(
                 Severity.WARNING,
-                "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/tiered-storage.md."),
-        TRANSACTION_STUCK(Severity.WARNING, "End it with `flotilla transaction abort`; see docs/transactions.md."),
+                "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/operate/tiered-storage.md."),
+        TRANSACTION_STUCK(
+                Severity.WARNING, "End it with `flotilla transaction abort`; see docs/develop/transactions.md."),
         QUEUE_BLOCKED(
                 Severity.WARNING,
-                "Deliveries stop once dead letters hold all locks. Fix the topic or choose another; see docs/groups.md."),
-        BROKER_BLOCKED(Severity.WARNING, "See docs/balancing.md."),
+                "Deliveries stop once dead letters hold all locks. Fix the topic or choose another; see docs/develop/groups.md."),
+        BROKER_BLOCKED(Severity.WARNING, "See docs/operate/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows {@code docs/kubernetes.md} with real brokers that start from the rendered chart, and kcat as the client. */
+/** Follows {@code docs/operate/kubernetes.md} with real brokers that start from the rendered chart, and kcat as the client. */
 @Tag("full")
 class ChartClusterTest {
     private static final String BOOTSTRAP = "flotilla.streams.svc.cluster.local:9092";

@@ -50,7 +50,7 @@ class ChartTest {
     @Test
     void rendersTheManualsValues() throws IOException {
         List<String> examples = Pattern.compile("(?s)```yaml\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/kubernetes.md")))
+                .matcher(Files.readString(Path.of("../docs/operate/kubernetes.md")))
                 .results()
                 .map(match -> match.group(1))
                 .toList();

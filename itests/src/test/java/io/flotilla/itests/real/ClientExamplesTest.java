@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the examples of {@code docs/clients.md} as the page has them, but for the broker's port. */
+/** Runs the examples of {@code docs/start/clients.md} as the page has them, but for the broker's port. */
 @Tag("full")
 @ExtendWith(SharedCluster.class)
 final class ClientExamplesTest {
@@ -52,7 +52,10 @@ final class ClientExamplesTest {
     }
 
     private String example(String language) throws IOException {
-        return new ManualPage("clients.md").examples(language).get(0).replace("127.0.0.1:9092", "127.0.0.1:" + port);
+        return new ManualPage("start/clients.md")
+                .examples(language)
+                .get(0)
+                .replace("127.0.0.1:9092", "127.0.0.1:" + port);
     }
 
     private void assertPrints(String line, Command command) throws IOException {

@@ -18,7 +18,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@code deploy/compose.yaml} under Docker, as docs/docker.md describes it. */
+/** Runs {@code deploy/compose.yaml} under Docker, as docs/start/docker.md describes it. */
 @Tag("full")
 final class ComposeTest {
     private static final String TOPIC = "hello";

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Follows {@code docs/migration.md} from a real Kafka, with the configuration and the commands that the page has. */
+/** Follows {@code docs/start/migration.md} from a real Kafka, with the configuration and the commands that the page has. */
 @Tag("full")
 @ExtendWith(SecuredCluster.Shared.class)
 final class MigrationTest {
-    private static final ManualPage PAGE = new ManualPage("migration.md");
+    private static final ManualPage PAGE = new ManualPage("start/migration.md");
     private static final Path SCRIPT = Path.of("..", "bin", "flotilla").toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String TOPIC = "orders";

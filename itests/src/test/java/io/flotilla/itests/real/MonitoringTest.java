@@ -46,7 +46,7 @@ final class MonitoringTest {
         List<String> alerts = find("(?<=alert: )\\w+", RULES);
         assertThat(find("(?<=alertname=\")\\w+", RULES.resolveSibling("alerts.test.yml")))
                 .isEqualTo(alerts);
-        assertThat(find("(?<=\\| `)Flotilla\\w+", Path.of("../docs/metrics.md")))
+        assertThat(find("(?<=\\| `)Flotilla\\w+", Path.of("../docs/reference/metrics.md")))
                 .isEqualTo(alerts);
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the queue example of {@code docs/groups.md} as the page has it: the setup, the worker, and the commands after it. */
+/** Runs the queue example of {@code docs/develop/groups.md} as the page has it: the setup, the worker, and the commands after it. */
 @Tag("full")
 @ExtendWith(SharedCluster.class)
 final class QueueExampleTest {
@@ -22,7 +22,7 @@ final class QueueExampleTest {
 
     @Test
     void theWorkerFinishesTheJobsAndTheBadOneBecomesADeadLetter(Clients clients) throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "groups.md"));
+        String page = Files.readString(Path.of("..", "docs", "develop", "groups.md"));
         List<String> blocks = BLOCK.matcher(page.substring(page.indexOf("## A queue")))
                 .results()
                 .map(block -> block.group(1))

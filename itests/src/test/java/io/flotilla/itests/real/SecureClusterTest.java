@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows {@code docs/security.md} with {@code bin/flotilla} and real brokers. */
+/** Follows {@code docs/operate/security.md} with {@code bin/flotilla} and real brokers. */
 class SecureClusterTest {
     private static final String SCRIPT =
             Path.of("..", "bin", "flotilla").toAbsolutePath().normalize().toString();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows "Secure a running cluster" of {@code docs/tls.md}. Brokers 1 to 3 vote and broker 4 does not, because the two kinds are dialed
+ * Follows "Secure a running cluster" of {@code docs/operate/tls.md}. Brokers 1 to 3 vote and broker 4 does not, because the two kinds are dialed
  * differently. While any broker is down, every partition must commit, which it can only if the others have links to each other.
  */
 @Tag("full")

@@ -14,7 +14,7 @@ class TestedClientsTest {
 
     @Test
     void everyClientListedHasItsTests() throws Exception {
-        String text = Files.readString(Path.of("..", "docs", "compatibility.md"));
+        String text = Files.readString(Path.of("..", "docs", "develop", "compatibility.md"));
         List<String> rows = text.substring(text.indexOf(BEGIN), text.indexOf(END))
                 .lines()
                 .filter(line -> line.startsWith("| ") && !line.startsWith("| Client"))

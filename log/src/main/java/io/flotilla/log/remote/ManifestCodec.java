@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Converts manifests and their changes to bytes and back. {@code docs/tiered-formats.md} has the layouts. */
+/** Converts manifests and their changes to bytes and back. {@code docs/internals/tiered-formats.md} has the layouts. */
 public final class ManifestCodec {
     private static final byte VERSION = 0;
     private static final byte UPLOADED = 0;

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Every property of a broker: the one table behind parsing, checking, DescribeConfigs and {@code docs/configuration.md}.
+ * Every property of a broker: the one table behind parsing, checking, DescribeConfigs and {@code docs/reference/configuration.md}.
  * Names and defaults are Kafka's where Kafka has the property; where a default differs, the meaning says why.
  */
 public final class BrokerProperties {

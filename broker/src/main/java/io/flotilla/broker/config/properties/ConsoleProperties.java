@@ -13,7 +13,7 @@ public final class ConsoleProperties {
     public static final Property<HostPort> LISTENER = Property.parsed(
                     "console.listener", ValueType.STRING, "host:port", HostPort::parse)
             .emptyIsUnset()
-            .doc("Where browsers reach the [web console](console.md). Unset: the console is off.");
+            .doc("Where browsers reach the [web console](../operate/console.md). Unset: the console is off.");
 
     public static final Property<Boolean> READ_ONLY = Property.bool("console.read.only")
             .byDefault("false")

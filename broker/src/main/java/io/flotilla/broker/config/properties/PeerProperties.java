@@ -66,7 +66,7 @@ public final class PeerProperties {
                             + " have " + SECRET);
         } else if (secured && !hasCredentials && !isOnlyVoter(draft)) {
             draft.problem("this broker uses TLS, SASL or ACLs, but anyone could bypass them by posing as a broker; set "
-                    + SECRET + " or " + SUBJECTS + " on all brokers (see docs/tls.md)");
+                    + SECRET + " or " + SUBJECTS + " on all brokers (see docs/operate/tls.md)");
         }
         if (draft.isSet(ALTERNATE_SECRET) && !draft.isSet(SECRET)) {
             draft.problem(ALTERNATE_SECRET, "needs " + SECRET);

@@ -40,7 +40,7 @@ public final class StorageProperties {
             .doc(
                     "Most segment files that each log directory keeps open for appends; beyond it, an append costs a sync of its own."
                             + " Unset: half of the process's limit of open files, shared among the directories. Idle files close"
-                            + " sooner: see [Open files](storage.md#open-files).");
+                            + " sooner: see [Open files](../internals/storage.md#open-files).");
 
     public static final Property<Long> REDO_BYTES = Property.longInteger("log.redo.journal.bytes")
             .range(0, Long.MAX_VALUE)

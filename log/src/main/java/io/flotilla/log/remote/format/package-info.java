@@ -1,4 +1,4 @@
-/** The format of an object with records: how to write one from segment files, and how to read and check it. See docs/tiered-formats.md. */
+/** The format of an object with records: how to write one from segment files, and how to read and check it. See docs/internals/tiered-formats.md. */
 @NullMarked
 package io.flotilla.log.remote.format;
 
