@@ -33,7 +33,6 @@ class RaftMessageCodecTest {
                 new VoteResponse(TERM, true, true, true),
                 AppendRequest.probe(TERM, INDEX, 7, INDEX - 1),
                 new AppendRequest(TERM, INDEX, 7, INDEX - 1, false, List.of()),
-                new AppendRequest(TERM, INDEX, 7, INDEX - 1, true, new Purged(INDEX + 1, INDEX + 2), List.of()),
                 AppendResponse.accepted(TERM, INDEX, INDEX - 2),
                 AppendResponse.rejected(TERM, INDEX, INDEX - 3, 6),
                 new CommitNotice(TERM, INDEX, 7),
@@ -92,6 +91,13 @@ class RaftMessageCodecTest {
             ByteBuf part = bytes.slice(0, length);
             assertThatThrownBy(() -> RaftMessageCodec.read(part)).isInstanceOf(MalformedMessageException.class);
         }
+    }
+
+    @Test
+    void addsPurgeMarksWhereOlderBrokersIgnoreThem() {
+        addsIncarnationsWhereOlderBrokersIgnoreThem(
+                new AppendRequest(TERM, INDEX, 7, INDEX - 1, true, new Purged(INDEX + 1, INDEX + 2), List.of()),
+                AppendRequest.probe(TERM, INDEX, 7, INDEX - 1));
     }
 
     @Test
