@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.itests.real.Await;
 import io.flotilla.itests.real.Command;
+import io.flotilla.itests.real.Distribution;
 import io.flotilla.itests.real.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,15 +39,12 @@ final class Pods implements AutoCloseable {
 
     /** Skips the test if a tool or the right to create namespaces is missing. */
     Pods(String name, Map<String, Map<String, String>> secrets) throws IOException {
-        Command.Result found = Command.of("bash", "-c", "realpath -e ../broker/target/flotilla-*/flotilla-*")
-                .run();
-        assumeTrue(found.exit() == 0, "there is no distribution in broker/target; `mvn package` makes it");
+        Path distribution = Distribution.directory();
         assumeTrue(Command.of("sh", "-c", "kcat -V && curl -V").works(), "kcat or curl is not installed");
         assumeTrue(Command.of(inNewNetwork(SWITCH)).works(), "this test needs user namespaces and `ip`");
         this.directory = TestDirectory.empty(name);
         this.secrets = secrets;
         this.image = TestDirectory.empty("helm-image");
-        String distribution = found.lines().get(0);
         Command.of("cp", "-RL", distribution + "/bin", distribution + "/lib", "../docker", image.toString())
                 .run()
                 .orFail();

@@ -1,38 +1,35 @@
 package io.flotilla.itests.real;
 
-import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Finds the distribution that {@code mvn package} builds. Without one, the calling test is skipped. */
-final class Distribution {
+public final class Distribution {
     private static final Path TARGET =
             Path.of("..", "broker", "target").toAbsolutePath().normalize();
-    private static final String SUFFIX = ".tar.gz";
+    private static final Pattern VERSION = Pattern.compile("<version>(.+)</version>");
 
     private Distribution() {}
 
     static Path archive() throws IOException {
-        if (Files.exists(TARGET)) {
-            try (DirectoryStream<Path> archives = Files.newDirectoryStream(TARGET, "flotilla-*" + SUFFIX)) {
-                for (Path archive : archives) {
-                    return archive;
-                }
-            }
-        }
-        return abort("there is no distribution in broker/target; `mvn package` makes it");
+        Path archive = TARGET.resolve(name() + ".tar.gz");
+        assumeTrue(Files.exists(archive), "there is no distribution in broker/target; `mvn package` makes it");
+        return archive;
     }
 
-    /** The name of the archive's only top-level directory. */
+    /** The name of the archive's only top-level directory. Builds of other versions may lie beside it. */
     static String name() throws IOException {
-        return archive().getFileName().toString().replace(SUFFIX, "");
+        String pom = Files.readString(Path.of("..", "pom.xml"));
+        return "flotilla-"
+                + VERSION.matcher(pom).results().findFirst().orElseThrow().group(1);
     }
 
     /** The copy that the build leaves unpacked. Tests must not change it. */
-    static Path directory() throws IOException {
-        return TARGET.resolve(name()).resolve(name());
+    public static Path directory() throws IOException {
+        return archive().resolveSibling(name()).resolve(name());
     }
 }
