@@ -95,15 +95,23 @@ final class ComparisonRun {
         if (!latency.isEmpty()) {
             tables.add(latency.table());
         }
-        List<Workload> others = new ArrayList<>(plan.workloads());
-        others.remove(Workload.LATENCY_CURVE);
-        List<SystemUnderTest> columns = systems.stream()
-                .filter(system -> plan.workloads(system, 1).stream().anyMatch(others::contains))
-                .toList();
-        if (!columns.isEmpty()) {
-            tables.add(ComparisonTable.of(comparison, columns, others));
-        }
+        bySystems(plan, systems)
+                .forEach((columns, workloads) -> tables.add(ComparisonTable.of(comparison, columns, workloads)));
         return tables;
+    }
+
+    /** Groups the workloads other than the latency curve by the systems that run them, so that no table has an empty column. */
+    static Map<List<SystemUnderTest>, List<Workload>> bySystems(Plan plan, List<SystemUnderTest> systems) {
+        Map<List<SystemUnderTest>, List<Workload>> groups = new LinkedHashMap<>();
+        for (Workload workload : plan.workloads()) {
+            List<SystemUnderTest> columns = systems.stream()
+                    .filter(system -> plan.workloads(system, 1).contains(workload))
+                    .toList();
+            if (workload != Workload.LATENCY_CURVE && !columns.isEmpty()) {
+                groups.computeIfAbsent(columns, key -> new ArrayList<>()).add(workload);
+            }
+        }
+        return groups;
     }
 
     /** What does not sync is told apart from what does. */

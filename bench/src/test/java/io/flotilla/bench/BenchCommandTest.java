@@ -106,6 +106,20 @@ class BenchCommandTest {
     }
 
     @Test
+    void workloadsShareATableIfTheSameSystemsRunThem() {
+        List<SystemUnderTest> systems =
+                List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.KAFKA, SystemUnderTest.BARE_DURABLE);
+
+        Map<List<SystemUnderTest>, List<Workload>> tables =
+                ComparisonRun.bySystems(Plan.standardWith(List.of(SystemUnderTest.BARE_DURABLE)), systems);
+
+        assertThat(tables.keySet()).containsExactly(systems, systems.subList(0, 2), systems.subList(0, 1));
+        assertThat(tables.get(systems)).containsExactly(Workload.PRODUCE_1K, Workload.SPREAD_300);
+        assertThat(tables.get(systems.subList(0, 1)))
+                .containsExactly(Workload.EVENT_LOOPS, Workload.PARTITIONS_10K, Workload.PARTITIONS_50K);
+    }
+
+    @Test
     void everySecondRoundIsTheOtherWayRound() {
         List<SystemUnderTest> systems = List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.KAFKA);
 

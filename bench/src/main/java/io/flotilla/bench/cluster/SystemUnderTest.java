@@ -6,22 +6,21 @@ import java.util.stream.Collectors;
 
 /** What can be measured, by the name that users give it. */
 public enum SystemUnderTest {
-    FLOTILLA("flotilla", "Flotilla", "acknowledges what fdatasync has finished for on a majority"),
+    FLOTILLA("flotilla", "Flotilla", "acknowledges once a majority has synced"),
     FLOTILLA_WRITE_CACHING(
             "flotilla-write-caching",
             "Flotilla, write.caching=true",
-            "acknowledges what a majority holds in memory; not the default"),
+            "acknowledges from a majority's memory, which is not the default"),
     FLOTILLA_OTHER("flotilla-other", "Another Flotilla", "is another version of it, with the same settings"),
-    KAFKA("kafka", "Kafka", "acknowledges what its in-sync replicas hold in memory; its default"),
+    KAFKA("kafka", "Kafka", "acknowledges from its in-sync replicas' memory, its default"),
     KAFKA_FSYNC(
             "kafka-fsync",
             "Kafka, log.flush.interval.messages=1",
-            "acknowledges what its in-sync replicas have synced"),
+            "acknowledges once its in-sync replicas have synced"),
     BARE_DURABLE(
             "bare-durable",
             "Sockets and files alone",
-            "acknowledges when as many bytes are synced in two files, one of them behind a socket, and writes a third later:"
-                    + " what the tools reach where Flotilla's promise is kept and the broker costs nothing");
+            "is the floor: it only copies bytes through sockets to three files, and acknowledges once two are synced");
 
     private final String option;
     private final String label;
