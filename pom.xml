@@ -66,6 +66,9 @@
 
     <!-- JUnit tags that the default suite leaves out. -->
     <excludedGroups>full</excludedGroups>
+    <!-- The default suite runs two test JVMs at a time. They end before the optimizing compiler has paid for its work. -->
+    <test.forks>2</test.forks>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -145,8 +148,18 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx1g -Dio.netty.leakDetection.level=paranoid -XX:+EnableDynamicAgentLoading</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <!-- Netty's leak detection only logs. NoLeaks fails a test in this JVM, and broker processes run with the detection on. -->
+            <argLine>-Xmx1g ${test.jvm} -Dio.netty.leakDetection.level=disabled -XX:+EnableDynamicAgentLoading -Dflotilla.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Output goes to target/surefire-reports/CLASS-output.txt. The extension OutputOnFailure adds its end to a failure. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <properties>
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled=true
+                junit.jupiter.extensions.autodetection.include=io.flotilla.*
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
@@ -282,7 +295,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The default suite, the tests tagged "full", Kafka's own tests, and more seeds. -->
+    <!-- The default suite, the tests tagged "full", Kafka's own tests, and more seeds. One test JVM, for some tests load the machine. -->
     <profile>
       <id>full</id>
       <modules>
@@ -290,6 +303,8 @@
       </modules>
       <properties>
         <excludedGroups/>
+        <test.forks>1</test.forks>
+        <test.jvm/>
       </properties>
       <build>
         <plugins>
@@ -323,6 +338,8 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.forks>1</test.forks>
+        <test.jvm/>
       </properties>
     </profile>
     <!-- Half an hour of retention, compaction and rolling restarts under load. -->
@@ -330,6 +347,8 @@
       <id>soak</id>
       <properties>
         <excludedGroups/>
+        <test.forks>1</test.forks>
+        <test.jvm/>
       </properties>
       <build>
         <plugins>
@@ -350,6 +369,8 @@
       <id>sim</id>
       <properties>
         <excludedGroups/>
+        <test.forks>1</test.forks>
+        <test.jvm/>
       </properties>
       <build>
         <plugins>

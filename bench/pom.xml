@@ -25,6 +25,7 @@
       <version>${jmh.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -45,6 +46,7 @@
           <!-- What operations allocate is counted: without the records that leak detection makes, and without a compiler that
                removes allocations in one run and not in another. -->
           <argLine>-Xmx1g -Dio.netty.leakDetection.level=disabled -XX:TieredStopAtLevel=1</argLine>
+          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <!-- What bin/flotilla bench needs beyond the distribution's libraries. -->

@@ -15,6 +15,7 @@
     <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId></dependency>
     <!-- For the distribution: a broker finds it as a service. -->
     <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -24,7 +25,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- As bin/flotilla runs the simulator: pauses do not matter in virtual time, throughput does. -->
-          <argLine>-Xmx1g -XX:+UseParallelGC</argLine>
+          <argLine>-Xmx1g -XX:+UseParallelGC -XX:+UseTransparentHugePages -Dio.netty.leakDetection.level=disabled</argLine>
+          <!-- A second JVM would have to compile the same code again. -->
+          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <plugin>

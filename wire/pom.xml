@@ -94,7 +94,10 @@
             <configuration>
               <!-- Maven resolves it even in builds that skip tests. -->
               <skip>false</skip>
-              <includes><include>io/flotilla/testing/**</include></includes>
+              <includes>
+                <include>io/flotilla/testing/**</include>
+                <include>META-INF/services/**</include>
+              </includes>
             </configuration>
           </execution>
         </executions>

@@ -40,6 +40,7 @@ class ManyAbortsTest {
     Path root;
 
     @Test
+    @Tag("full")
     void oneSegmentWithMoreAbortsThanOneWriteTakes() throws IOException {
         check(root, 70);
     }

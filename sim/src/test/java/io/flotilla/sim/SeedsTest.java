@@ -16,6 +16,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SeedsTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final long COUNT =
-            Long.getLong("flotilla.sim.seeds", Boolean.getBoolean("flotilla.full") ? 2000 : 60);
+            Long.getLong("flotilla.sim.seeds", Boolean.getBoolean("flotilla.full") ? 2000 : 10);
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
@@ -64,6 +66,7 @@ class SeedsTest {
 
     @ParameterizedTest
     @MethodSource("regressions")
+    @Execution(ExecutionMode.CONCURRENT)
     void seedsThatFoundSomethingPass(SimOptions options, String found) {
         SimResult result = Simulation.run(options);
         assertThat(result.passed())

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.sim.faults.Fault;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulator itself: a healthy cluster passes, and a seed is a run. */
 class SimulationTest {
@@ -35,9 +36,13 @@ class SimulationTest {
         assertThat(other.hash()).isNotEqualTo(first.hash());
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("flotilla.full") ? 8 : 2);
+    }
+
     /** What objects hash to by default differs from run to run; nothing may depend on it. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void theSameSeedGivesTheSameTraceWhateverObjectsHashTo(long seed) {
         Set<Fault> faults = seed % 2 == 0 ? EnumSet.allOf(Fault.class) : EnumSet.of(Fault.FULL_DISK, Fault.KILL);
         SimOptions options = new SimOptions(seed, 3, faults, 6, false);

@@ -95,6 +95,8 @@ final class BrokerProcess {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dio.netty.leakDetection.level=" + LEAK_DETECTION,
+                // Finds the same leaks, with a stack trace per buffer instead of one per access.
+                "-Dio.netty.leakDetection.targetRecords=0",
                 "-Dlogback.configurationFile=logback.xml",
                 "-cp",
                 release.classPath(),

@@ -10,11 +10,12 @@ import java.util.stream.IntStream;
 
 /**
  * Ports that nobody listens on. They lie below those that systems give to outgoing connections, so that no client takes the
- * port of a broker that is down for a while.
+ * port of a broker that is down for a while. Each {@link Fork} has a range of its own.
  */
 public final class FreePorts {
-    private static final int FIRST = 20_000;
-    private static final int LAST = 31_999;
+    private static final int PER_FORK = 6_000;
+    private static final int FIRST = 20_000 + (Fork.NUMBER - 1) * PER_FORK;
+    private static final int LAST = FIRST + PER_FORK - 1;
 
     private FreePorts() {}
 

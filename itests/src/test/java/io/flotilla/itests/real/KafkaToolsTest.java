@@ -244,6 +244,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void whatTheClusterSaysOfItself(Clients clients) {
         assertThat(tool(TOOLS + "ClusterTool")
                         .and("cluster-id", "--bootstrap-server", clients.bootstrap())
@@ -284,6 +285,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void indexFilesAreKafkas(ProcessCluster cluster, Clients clients) throws Exception {
         clients.createTopic("tool-indexes", 1, Map.of("segment.bytes", "16384"));
         for (int i = 0; i < 10; i++) {
@@ -309,6 +311,7 @@ final class KafkaToolsTest {
     }
 
     @Test
+    @Tag("full")
     void committedOffsetsAreStoredAsInKafka(ProcessCluster cluster, Clients clients) throws Exception {
         clients.createTopic("tool-decoded", 1);
         clients.produce(new TopicPartition("tool-decoded", 0), "value");

@@ -4,16 +4,14 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * One cluster of three for all test classes that do it no harm: started for the first, ended after the last. A test takes it
+ * One cluster of three for all test classes that do it no harm: started for the first, ended with the JVM. A test takes it
  * as a parameter, {@link ProcessCluster} or {@link Clients}. After each class the brokers' logs must be free of leaks and errors.
  */
 final class SharedCluster implements ParameterResolver, AfterAllCallback {
-    private static final Namespace NAMESPACE = Namespace.create(SharedCluster.class);
     private static final Map<String, String> PROPERTIES = Map.of(
             // Otherwise one test's topics make the balancer move the replicas and leaders that another test is
             // checking.
@@ -26,13 +24,15 @@ final class SharedCluster implements ParameterResolver, AfterAllCallback {
             "transaction.state.log.num.partitions",
             "5");
 
-    private static ProcessCluster cluster(ExtensionContext context) {
-        return context.getRoot()
-                .getStore(NAMESPACE)
-                .getOrComputeIfAbsent(
-                        "cluster",
-                        key -> ProcessCluster.start(3, TestDirectory.empty("shared"), PROPERTIES),
-                        ProcessCluster.class);
+    /** Not in JUnit's store: with several test JVMs, Maven runs each class by itself, and JUnit closes the store after each. */
+    private static ProcessCluster started;
+
+    private static synchronized ProcessCluster cluster() {
+        if (started == null) {
+            started = ProcessCluster.start(3, TestDirectory.empty("shared"), PROPERTIES);
+            Runtime.getRuntime().addShutdownHook(new Thread(started::close));
+        }
+        return started;
     }
 
     @Override
@@ -43,13 +43,12 @@ final class SharedCluster implements ParameterResolver, AfterAllCallback {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        ProcessCluster cluster = cluster(context);
+        ProcessCluster cluster = cluster();
         return parameter.getParameter().getType() == Clients.class ? new Clients(cluster.bootstrap()) : cluster;
     }
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
-        ProcessCluster started = context.getRoot().getStore(NAMESPACE).get("cluster", ProcessCluster.class);
         if (started != null) {
             started.assertLogsClean();
         }

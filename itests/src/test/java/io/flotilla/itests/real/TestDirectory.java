@@ -14,7 +14,7 @@ public final class TestDirectory {
 
     /** An absolute path to an empty directory. */
     public static Path empty(String name) {
-        Path directory = Path.of("target", "real", name).toAbsolutePath();
+        Path directory = Path.of("target", "real-" + Fork.NUMBER, name).toAbsolutePath();
         try {
             if (Files.exists(directory)) {
                 delete(directory);

@@ -101,6 +101,7 @@ class VerifierTest {
 
     @Test
     void findsEveryFlippedBit() throws IOException {
+        int stride = Boolean.getBoolean("flotilla.full") ? 1 : 7;
         write();
         fixture.close();
         Map<Path, byte[]> before = contents();
@@ -112,7 +113,7 @@ class VerifierTest {
                 continue;
             }
             long size = before.get(file).length;
-            for (long position = 0; position < size; position++) {
+            for (long position = 0; position < size; position += stride) {
                 fixture.disk.flip(file, position, 4);
                 verify(LogFixture.ROOT);
                 assertThat(damages()).as("%s at %d", file, position).isNotEmpty();

@@ -3,6 +3,7 @@ package io.flotilla.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Many small clusters under random faults. {@code -Draft.seeds=N} plays more of them, {@code -Draft.seed=S} exactly one.
  */
 class RandomizedClusterTest {
-    private static final int SEEDS = Integer.getInteger("raft.seeds", 1500);
+    private static final int SEEDS = Integer.getInteger("raft.seeds", Boolean.getBoolean("flotilla.full") ? 1500 : 500);
 
     private static final int SEEDS_FOR_BROKEN_RULES = 5000;
 
@@ -49,6 +50,7 @@ class RandomizedClusterTest {
                 "READ_BEFORE_A_COMMIT_IN_THE_TERM",
                 "READ_BEFORE_THE_COMMIT_INDEX_IS_THERE"
             })
+    @Tag("full")
     void noticesEachBrokenRule(BrokenRule broken) {
         for (long seed = 1; seed <= SEEDS_FOR_BROKEN_RULES; seed++) {
             try {

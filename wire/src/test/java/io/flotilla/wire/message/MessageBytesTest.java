@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every message in every version, with random contents: our bytes are Kafka's bytes, and both sides read them alike. */
 class MessageBytesTest {
-    private static final int SEEDS = 20;
+    private static final int SEEDS = Boolean.getBoolean("flotilla.full") ? 20 : 5;
 
     static Stream<Versioned> kafkas() {
         return RandomMessages.kafkas();

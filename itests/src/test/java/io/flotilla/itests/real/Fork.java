@@ -1,0 +1,9 @@
+package io.flotilla.itests.real;
+
+/** Maven runs up to two test JVMs at a time, which must share no port and no directory. */
+final class Fork {
+    /** Which of them this is: 1 or 2. */
+    static final int NUMBER = Integer.getInteger("flotilla.fork", 1);
+
+    private Fork() {}
+}
