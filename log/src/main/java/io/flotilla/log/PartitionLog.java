@@ -129,7 +129,7 @@ public final class PartitionLog extends LogView {
         unset(LogFlag.INCOMPLETE);
     }
 
-    /** Whether others had a say in the group when this log was opened ({@link io.flotilla.log.dir.LogDirectory#setShared}). */
+    /** Whether others had a say in the group when this log was opened ({@link io.flotilla.log.dir.DirectoryLogs#setShared}). */
     public boolean isShared() {
         return flags.contains(LogFlag.SHARED);
     }

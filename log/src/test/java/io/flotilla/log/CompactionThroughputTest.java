@@ -44,7 +44,7 @@ class CompactionThroughputTest {
         LogDirectory directory = LogDirectory.open(new JdkFileSystem(), path, LogFixture.IDENTITY, tasks.background);
         LogConfig config = new LogConfig(SEGMENT_BYTES, 1L << 40, 4096, 0, false, 60_000, 100, 0);
         OpenResult.Opened opened =
-                (OpenResult.Opened) directory.openLog(LogFixture.ID, new byte[] {1}, config, 1000, Losses.REFUSED);
+                (OpenResult.Opened) directory.logs().open(LogFixture.ID, new byte[] {1}, config, 1000, Losses.REFUSED);
         PartitionLog log = opened.log();
         log.start(tasks.loop, new LogListener() {
             @Override

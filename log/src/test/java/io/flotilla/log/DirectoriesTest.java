@@ -55,11 +55,12 @@ class DirectoriesTest {
         fixture.await(fixture.directory.journal().save(LogFixture.ID.group(), new HardState(1, 1), fixture.tasks.loop));
         fixture.await(fixture.log.close());
         if (deleted) {
-            fixture.directory.delete(LogFixture.ID);
+            fixture.directory.logs().delete(LogFixture.ID);
         } else {
-            fixture.directory.setAside(LogFixture.ID, "");
+            fixture.directory.logs().setAside(LogFixture.ID, "");
         }
-        OpenResult anew = fixture.directory.openLog(LogFixture.ID, new byte[] {42}, fixture.config, 0, Losses.FETCHED);
+        OpenResult anew =
+                fixture.directory.logs().open(LogFixture.ID, new byte[] {42}, fixture.config, 0, Losses.FETCHED);
         assertThat(anew).isInstanceOf(OpenResult.Opened.class);
         fixture.kill();
         fixture.disk.powerLoss(Seeds.nothingKept());
@@ -86,7 +87,7 @@ class DirectoriesTest {
         move.finish(new SettledParts(fixture.log).all());
         fixture.await(move.adopt(fixture.tasks.loop));
         move.commit();
-        assertThat(to.openLog(LogFixture.ID, new byte[] {42}, fixture.config, 0, Losses.FETCHED))
+        assertThat(to.logs().open(LogFixture.ID, new byte[] {42}, fixture.config, 0, Losses.FETCHED))
                 .isInstanceOf(OpenResult.Opened.class);
         to.abandon();
         fixture.kill();

@@ -272,7 +272,7 @@ final class DirectoriesWorkload {
         }
 
         private void open() throws IOException {
-            OpenResult result = insist(() -> home.openLog(id, MEMBERS, config, now, Losses.FETCHED));
+            OpenResult result = insist(() -> home.logs().open(id, MEMBERS, config, now, Losses.FETCHED));
             assertThat(result).isInstanceOf(OpenResult.Opened.class);
             log = ((OpenResult.Opened) result).log();
             cut = true;
@@ -297,7 +297,7 @@ final class DirectoriesWorkload {
         private void delete() throws IOException {
             unsure = true;
             insist(() -> {
-                home.delete(id);
+                home.logs().delete(id);
                 return null;
             });
             gone();
@@ -314,7 +314,7 @@ final class DirectoriesWorkload {
 
         private void setAside() throws IOException {
             unsure = true;
-            insist(() -> home.setAside(id, "so it is wanted"));
+            insist(() -> home.logs().setAside(id, "so it is wanted"));
             gone();
         }
 
@@ -415,7 +415,7 @@ final class DirectoriesWorkload {
             log = null;
             List<Integer> found = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                if (directories[i].contains(id) && !isMereCopy(i)) {
+                if (directories[i].logs().contains(id) && !isMereCopy(i)) {
                     found.add(i);
                 }
             }
@@ -430,8 +430,8 @@ final class DirectoriesWorkload {
             assertThat(found).as("where %s is", id.partition()).hasSize(1);
             homeNumber = found.get(0);
             home = directories[homeNumber];
-            if (directories[1 - homeNumber].contains(id)) {
-                directories[1 - homeNumber].delete(id);
+            if (directories[1 - homeNumber].logs().contains(id)) {
+                directories[1 - homeNumber].logs().delete(id);
             }
             checkState();
             open();
@@ -443,7 +443,7 @@ final class DirectoriesWorkload {
         private boolean isMereCopy(int number) throws IOException {
             UUID from = LogMove.movedFrom(directories[number], id);
             LogDirectory other = directories[1 - number];
-            return other.contains(id) && other.identity().directoryId().equals(from);
+            return other.logs().contains(id) && other.identity().directoryId().equals(from);
         }
 
         private void checkState() {

@@ -125,13 +125,14 @@ class DiskFailureTest {
     void aDiskThatFailsForEverythingWhileALogIsOpenedTakesTheDirectory() throws IOException {
         LogId otherId = new LogId("other", LogFixture.ID.topicId(), 1);
         fixture.open();
-        fixture.directory.openLog(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
+        fixture.directory.logs().open(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
         fixture.kill();
         fixture.open();
         fixture.disk.setFaults((operation, path) -> {
             throw new IOException("broken");
         });
-        assertThatThrownBy(() -> fixture.directory.openLog(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
+        assertThatThrownBy(
+                        () -> fixture.directory.logs().open(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
                 .hasMessage("broken");
         assertThat(fixture.directory.failure()).isNotNull();
         fixture.kill();
@@ -149,7 +150,7 @@ class DiskFailureTest {
         OpenResult.Damaged damaged = (OpenResult.Damaged) fixture.tryOpen();
         assertThat(damaged.spot().index()).isEqualTo(1);
         LogId otherId = new LogId("other", LogFixture.ID.topicId(), 1);
-        assertThat(fixture.directory.openLog(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
+        assertThat(fixture.directory.logs().open(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
                 .isInstanceOf(OpenResult.Opened.class);
         assertThat(fixture.directory.failure()).isNull();
         fixture.kill();
@@ -175,7 +176,7 @@ class DiskFailureTest {
         assertThat(fixture.failure.kind()).isEqualTo(LogFailure.Kind.UNREADABLE);
         assertThat(fixture.directory.failure()).isNull();
         fixture.await(fixture.log.close());
-        OpenResult again = fixture.directory.openLog(LogFixture.ID, new byte[0], fixture.config, 0, Losses.FETCHED);
+        OpenResult again = fixture.directory.logs().open(LogFixture.ID, new byte[0], fixture.config, 0, Losses.FETCHED);
         assertThat(((OpenResult.Damaged) again).spot().index()).isEqualTo(1);
         assertThat(fixture.directory.failure()).isNull();
 
@@ -219,7 +220,7 @@ class DiskFailureTest {
     /** Opens another log of the directory, which tells this list what fails. */
     private PartitionLog openOther(List<LogFailure> heard) throws IOException {
         LogId id = new LogId("other", LogFixture.ID.topicId(), 1);
-        OpenResult result = fixture.directory.openLog(id, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
+        OpenResult result = fixture.directory.logs().open(id, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
         PartitionLog other = ((OpenResult.Opened) result).log();
         other.start(fixture.tasks.loop, new LogListener() {
             @Override
@@ -325,7 +326,7 @@ class DiskFailureTest {
     void aFailureIsRememberedThoughOtherLogsAreOpenedAfterIt() throws IOException {
         LogId otherId = new LogId("other", LogFixture.ID.topicId(), 1);
         fixture.open();
-        fixture.directory.openLog(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
+        fixture.directory.logs().open(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
         fixture.kill();
         fixture.disk.powerLoss(Seeds.random(1));
         fixture.open();
@@ -333,7 +334,7 @@ class DiskFailureTest {
         fail(Operation.SYNC);
         fixture.tasks.runAll();
         fixture.disk.setFaults(Faults.none());
-        fixture.directory.openLog(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
+        fixture.directory.logs().open(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
         fixture.kill();
         assertThat(LastStop.read(fixture.disk, LogFixture.ROOT)).isEqualTo(LastStop.DISK_FAILED);
     }
@@ -349,7 +350,8 @@ class DiskFailureTest {
                 throw new NoSpaceException("full", null);
             }
         });
-        assertThatThrownBy(() -> fixture.directory.openLog(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
+        assertThatThrownBy(
+                        () -> fixture.directory.logs().open(otherId, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
                 .isNotInstanceOf(ShortageException.class);
         assertThat(fixture.directory.failure()).isNotNull();
         fixture.kill();

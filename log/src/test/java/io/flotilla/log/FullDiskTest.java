@@ -78,7 +78,8 @@ class FullDiskTest {
             Path disk = Path.of(arguments[0]);
             FileSystem files = new JdkFileSystem();
             LogDirectory directory = LogDirectory.open(files, disk.resolve("logs"), LogFixture.IDENTITY, Runnable::run);
-            Attempt makeLog = () -> directory.openLog(LogFixture.ID, new byte[0], LogConfig.DEFAULT, 0, Losses.FETCHED);
+            Attempt makeLog =
+                    () -> directory.logs().open(LogFixture.ID, new byte[0], LogConfig.DEFAULT, 0, Losses.FETCHED);
             List<Path> fillers = fill(files, disk);
             attempt("make a directory", () -> files.createDirectories(disk.resolve("directory")));
             Path file = disk.resolve("merged/file");

@@ -99,7 +99,7 @@ class IdleLogTest {
         assertThatThrownBy(fixture::tryOpen).isInstanceOf(TooManyOpenFilesException.class);
 
         countSyncs();
-        fixture.directory.openLog(LogFixture.ID, new byte[] {42}, fixture.config, 0, Losses.REFUSED);
+        fixture.directory.logs().open(LogFixture.ID, new byte[] {42}, fixture.config, 0, Losses.REFUSED);
         assertThat(synced).contains(fixture.path());
         fixture.kill();
     }

@@ -51,7 +51,7 @@ class LogDirectoryTest {
     }
 
     private PartitionLog openLog(LogDirectory directory, LogId id) throws IOException {
-        OpenResult result = directory.openLog(id, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
+        OpenResult result = directory.logs().open(id, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
         PartitionLog log = ((OpenResult.Opened) result).log();
         log.start(tasks.loop, new LogListener() {
             @Override
@@ -119,7 +119,7 @@ class LogDirectoryTest {
         meanwhile[0] = () -> {
             close(second);
             try {
-                directory.delete(other);
+                directory.logs().delete(other);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -177,7 +177,7 @@ class LogDirectoryTest {
         disk.createDirectories(ROOT.resolve("lost+found"));
         disk.rename(ROOT.resolve("t-4"), ROOT.resolve("copy-4"));
         LogDirectory again = open(NODE_1);
-        assertThat(again.logs()).containsExactly(TOPIC);
+        assertThat(again.logs().list()).containsExactly(TOPIC);
         close(again);
     }
 
@@ -185,11 +185,11 @@ class LogDirectoryTest {
     void deletesALogNowOrAtTheNextStart() throws IOException {
         LogDirectory directory = open(NODE_1);
         PartitionLog log = openLog(directory, TOPIC);
-        assertThatThrownBy(() -> directory.delete(TOPIC)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> directory.logs().delete(TOPIC)).isInstanceOf(IllegalStateException.class);
         log.append(Batches.records(Compression.NONE, 100, 1), 1, 0);
         directory.journal().save(TOPIC.group(), new HardState(4, 1), tasks.loop);
         close(log);
-        directory.delete(TOPIC);
+        directory.logs().delete(TOPIC);
         assertThat(directory.journal().load(TOPIC.group())).isEqualTo(HardState.NONE);
         assertThat(disk.exists(ROOT.resolve("t-3"))).isFalse();
         assertThat(disk.list(ROOT)).anyMatch(name -> name.endsWith("-delete"));
@@ -197,7 +197,7 @@ class LogDirectoryTest {
         disk.killProcess();
         LogDirectory again = open(NODE_1);
         tasks.runAll();
-        assertThat(again.logs()).isEmpty();
+        assertThat(again.logs().list()).isEmpty();
         assertThat(disk.list(ROOT)).noneMatch(name -> name.endsWith("-delete"));
         close(again);
     }
@@ -207,12 +207,12 @@ class LogDirectoryTest {
         LogDirectory directory = open(NODE_1);
         for (int i = 0; i < 2; i++) {
             close(openLog(directory, TOPIC));
-            directory.setAside(TOPIC, "");
+            directory.logs().setAside(TOPIC, "");
         }
         close(directory);
         LogDirectory again = open(NODE_1);
         tasks.runAll();
-        assertThat(again.logs()).isEmpty();
+        assertThat(again.logs().list()).isEmpty();
         assertThat(disk.list(ROOT).stream().filter(name -> name.endsWith("-stray")))
                 .hasSize(2);
         close(again);
@@ -223,7 +223,7 @@ class LogDirectoryTest {
         LogId longest = new LogId("x".repeat(249), new UUID(7, 8), 1000);
         LogDirectory directory = open(NODE_1);
         close(openLog(directory, longest));
-        Path stray = directory.setAside(longest, "");
+        Path stray = directory.logs().setAside(longest, "");
         assertThat(stray.getFileName().toString()).hasSize(255).endsWith("-stray");
         close(directory);
     }
@@ -300,7 +300,7 @@ class LogDirectoryTest {
                 });
                 boolean made = true;
                 try {
-                    directory.openLog(TOPIC, new byte[] {5}, LogFixture.SMALL, 0, Losses.FETCHED);
+                    directory.logs().open(TOPIC, new byte[] {5}, LogFixture.SMALL, 0, Losses.FETCHED);
                 } catch (IOException e) {
                     made = false;
                     assertThat(directory.failure()).isNotNull();
@@ -310,10 +310,10 @@ class LogDirectoryTest {
                 tasks.clear();
                 machine.powerLoss(Seeds.random(seed * 100L + operation));
                 LogDirectory again = LogDirectory.open(machine, ROOT, NODE_1, tasks.background);
-                boolean there = again.contains(TOPIC);
+                boolean there = again.logs().contains(TOPIC);
                 assertThat(there || !made).isTrue();
-                OpenResult.Opened opened =
-                        (OpenResult.Opened) again.openLog(TOPIC, new byte[] {6}, LogFixture.SMALL, 0, Losses.FETCHED);
+                OpenResult.Opened opened = (OpenResult.Opened)
+                        again.logs().open(TOPIC, new byte[] {6}, LogFixture.SMALL, 0, Losses.FETCHED);
                 assertThat(opened.report().created()).isEqualTo(!there);
                 assertThat(opened.log().configurations().get(0).bytes()).containsExactly(there ? 5 : 6);
                 assertThat(machine.list(ROOT)).noneMatch(name -> name.endsWith("-create"));
@@ -348,16 +348,16 @@ class LogDirectoryTest {
         disk.setCapacity(1L << 40);
         disk.setCapacity((1L << 40) - disk.freeSpace(ROOT));
         LogDirectory full = open(NODE_1);
-        assertThat(full.logs()).hasSize(2);
+        assertThat(full.logs().list()).hasSize(2);
         assertThat(full.identity()).isEqualTo(NODE_1);
         assertThatThrownBy(() -> openLog(full, TOPIC)).isInstanceOf(NoSpaceException.class);
         assertThatThrownBy(() -> full.upkeep(0)).isInstanceOf(NoSpaceException.class);
         full.markCommitted();
-        full.delete(new LogId("t", new UUID(7, 8), 4));
+        full.logs().delete(new LogId("t", new UUID(7, 8), 4));
         disk.setCapacity(1L << 40);
         full.upkeep(0);
         close(openLog(full, TOPIC));
-        assertThat(full.logs()).containsExactly(TOPIC);
+        assertThat(full.logs().list()).containsExactly(TOPIC);
         close(full);
     }
 
@@ -371,7 +371,7 @@ class LogDirectoryTest {
         close(open(NODE_1));
         disk.setCapacity(1L << 40);
         LogDirectory again = open(NODE_1);
-        assertThat(again.hasLost(TOPIC)).isFalse();
+        assertThat(again.logs().hasLost(TOPIC)).isFalse();
         close(openLog(again, TOPIC));
         close(again);
     }

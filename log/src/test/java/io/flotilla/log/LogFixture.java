@@ -93,8 +93,8 @@ public final class LogFixture {
         directory.setRedoBytes(redoBytes);
         directory.setRecheckMs(recheckMs);
         return checksInFull
-                ? directory.openCheckedLog(ID, new byte[] {42}, config, now)
-                : directory.openLog(ID, new byte[] {42}, config, now, losses());
+                ? directory.logs().openChecked(ID, new byte[] {42}, config, now)
+                : directory.logs().open(ID, new byte[] {42}, config, now, losses());
     }
 
     public PartitionLog open() throws IOException {

@@ -49,7 +49,7 @@ class OpenSegmentsTest {
         logs.clear();
         for (int partition = 0; partition < count; partition++) {
             LogId id = new LogId("many", new UUID(1, 1), partition);
-            OpenResult result = fixture.directory.openLog(id, new byte[] {42}, fixture.config, 0, Losses.REFUSED);
+            OpenResult result = fixture.directory.logs().open(id, new byte[] {42}, fixture.config, 0, Losses.REFUSED);
             PartitionLog log = ((OpenResult.Opened) result).log();
             log.start(fixture.tasks.loop, new LogListener() {
                 @Override

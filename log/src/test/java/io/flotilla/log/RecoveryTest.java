@@ -368,11 +368,11 @@ class RecoveryTest extends RecoveryFixture {
         LogDirectory directory =
                 LogDirectory.open(fixture.disk, LogFixture.ROOT, LogFixture.IDENTITY, fixture.tasks.background);
         LogId other = new LogId(LogFixture.ID.topic(), new UUID(5, 5), 0);
-        OpenResult result = directory.openLog(other, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
+        OpenResult result = directory.logs().open(other, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED);
         assertThat(result).isInstanceOf(OpenResult.Damaged.class);
-        Path stray = directory.setAside(LogFixture.ID, "");
+        Path stray = directory.logs().setAside(LogFixture.ID, "");
         assertThat(stray.getFileName().toString()).startsWith("topic-0.").endsWith("-stray");
-        assertThat(directory.openLog(other, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
+        assertThat(directory.logs().open(other, new byte[0], LogFixture.SMALL, 0, Losses.FETCHED))
                 .isInstanceOf(OpenResult.Opened.class);
         directory.abandon();
     }

@@ -66,7 +66,7 @@ class RedoTest {
 
     private PartitionLog open(int partition, Losses losses) throws IOException {
         LogId id = new LogId("topic", new UUID(7, 8), partition);
-        OpenResult opened = fixture.directory.openLog(id, new byte[] {42}, LogFixture.SMALL, 0, losses);
+        OpenResult opened = fixture.directory.logs().open(id, new byte[] {42}, LogFixture.SMALL, 0, losses);
         PartitionLog log = ((OpenResult.Opened) opened).log();
         log.start(fixture.tasks.loop, new LogListener() {
             @Override
@@ -220,9 +220,9 @@ class RedoTest {
         fixture.open();
         append(3, 1);
         fixture.await(discarded ? fixture.log.discard() : fixture.log.close());
-        fixture.directory.delete(LogFixture.ID);
+        fixture.directory.logs().delete(LogFixture.ID);
         OpenResult anew =
-                fixture.directory.openLog(LogFixture.ID, new byte[] {42}, LogFixture.SMALL, 0, Losses.FETCHED);
+                fixture.directory.logs().open(LogFixture.ID, new byte[] {42}, LogFixture.SMALL, 0, Losses.FETCHED);
         assertThat(anew).isInstanceOf(OpenResult.Opened.class);
         losePower();
         assertThat(fixture.log.lastIndex()).isZero();

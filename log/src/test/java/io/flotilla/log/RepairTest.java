@@ -116,7 +116,7 @@ class RepairTest {
             assertThat(tries).isLessThan(50);
             ByteBuf batches = fromPeer(damaged.spot(), 1 << 20);
             try {
-                assertThat(bad.directory.repair(LogFixture.ID, damaged.spot(), batches))
+                assertThat(bad.directory.logs().repair(LogFixture.ID, damaged.spot(), batches))
                         .isInstanceOf(RepairResult.Repaired.class);
             } finally {
                 batches.release();

@@ -101,7 +101,7 @@ class SpaceShortageTest {
             assertThat(life.directory.isShortOfSpace()).isTrue();
             life.log.append(Batches.records(Compression.NONE, 200, 20), 1, 0);
             life.await(life.log.discard());
-            life.directory.delete(LogFixture.ID);
+            life.directory.logs().delete(LogFixture.ID);
             life.tasks.runAll();
             assertThat(life.disk.freeSpace(LogFixture.ROOT)).isGreaterThan(500);
             assertThat(life.directory.failure()).isNull();

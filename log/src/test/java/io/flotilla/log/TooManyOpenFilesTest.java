@@ -53,7 +53,9 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
     }
 
     private static OpenResult openLog(LogFixture fixture) throws IOException {
-        return fixture.directory.openLog(LogFixture.ID, new byte[] {42}, fixture.config, fixture.now, Losses.FETCHED);
+        return fixture.directory
+                .logs()
+                .open(LogFixture.ID, new byte[] {42}, fixture.config, fixture.now, Losses.FETCHED);
     }
 
     @Test
@@ -67,7 +69,7 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
             try {
                 fixture.directory =
                         LogDirectory.open(fixture.disk, LogFixture.ROOT, LogFixture.IDENTITY, fixture.tasks.background);
-                assertThat(fixture.directory.logs()).containsExactly(LogFixture.ID);
+                assertThat(fixture.directory.logs().list()).containsExactly(LogFixture.ID);
                 fixture.kill();
             } catch (TooManyOpenFilesException e) {
                 done = false;
@@ -88,7 +90,7 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
                 openNew(fixture, id);
             } catch (TooManyOpenFilesException e) {
                 done = false;
-                assertThat(fixture.directory.contains(id)).isFalse();
+                assertThat(fixture.directory.logs().contains(id)).isFalse();
                 fixture.disk.setFaults(Faults.none());
                 openNew(fixture, id);
             }
@@ -97,7 +99,7 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
             fixture.disk.powerLoss(Seeds.random(files));
             fixture.disk.setFaults(Faults.none());
             fixture.open();
-            assertThat(fixture.directory.contains(id)).isTrue();
+            assertThat(fixture.directory.logs().contains(id)).isTrue();
             assertThat(fixture.disk.list(LogFixture.ROOT)).noneMatch(name -> name.endsWith("-create"));
             assertNothingIsSetAside(fixture);
             return done;
@@ -105,7 +107,7 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
     }
 
     private static void openNew(LogFixture fixture, LogId id) throws IOException {
-        assertThat(fixture.directory.openLog(id, new byte[] {1}, fixture.config, fixture.now, Losses.FETCHED))
+        assertThat(fixture.directory.logs().open(id, new byte[] {1}, fixture.config, fixture.now, Losses.FETCHED))
                 .isInstanceOf(OpenResult.Opened.class);
     }
 
@@ -118,13 +120,13 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
             fixture.openAtMost(files);
             boolean done = true;
             try {
-                fixture.directory.setAside(LogFixture.ID, "");
+                fixture.directory.logs().setAside(LogFixture.ID, "");
             } catch (TooManyOpenFilesException e) {
                 done = false;
-                assertThat(fixture.directory.contains(LogFixture.ID)).isTrue();
+                assertThat(fixture.directory.logs().contains(LogFixture.ID)).isTrue();
                 assertThat(fixture.disk.exists(fixture.path())).isTrue();
                 fixture.disk.setFaults(Faults.none());
-                fixture.directory.setAside(LogFixture.ID, "");
+                fixture.directory.logs().setAside(LogFixture.ID, "");
             }
             fixture.kill();
             fixture.disk.powerLoss(Seeds.random(files));
@@ -168,7 +170,7 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
             fixture.disk.setFaults(Faults.none());
             assertThat(fixture.disk.exists(fixture.path())).isFalse();
             LogDirectory again = LogDirectory.open(fixture.disk, other, to.identity(), fixture.tasks.background);
-            assertThat(again.logs()).containsExactly(LogFixture.ID);
+            assertThat(again.logs().list()).containsExactly(LogFixture.ID);
             return done;
         });
     }
@@ -178,7 +180,7 @@ class TooManyOpenFilesTest extends TooManyOpenFilesFixture {
         LogFixture fixture = filled();
         fixture.log.close();
         fixture.tasks.runAll();
-        fixture.directory.delete(LogFixture.ID);
+        fixture.directory.logs().delete(LogFixture.ID);
         fixture.openAtMost(0);
         fixture.tasks.runAll();
         fixture.directory.upkeep(0);

@@ -96,7 +96,7 @@ class WriteCachingTest {
         losePower();
         LogId id = new LogId("other", LogFixture.ID.topicId(), 1);
         for (int i = 0; i < 2; i++) {
-            OpenResult result = fixture.directory.openLog(id, new byte[0], CACHED, 0, Losses.FETCHED);
+            OpenResult result = fixture.directory.logs().open(id, new byte[0], CACHED, 0, Losses.FETCHED);
             PartitionLog other = ((OpenResult.Opened) result).log();
             assertThat(other.isIncomplete()).isFalse();
             other.start(fixture.tasks.loop, new LogListener() {

@@ -32,7 +32,8 @@ public final class SteppedLog {
         MetaProperties identity = new MetaProperties("cluster", 1, new UUID(1, 1));
         directory = LogDirectory.open(files, Path.of("/data"), identity, disk::add);
         LogId id = new LogId("topic", new UUID(1, 2), 0);
-        OpenResult opened = directory.openLog(id, new byte[] {1}, LogConfig.DEFAULT, Samples.TIMESTAMP, Losses.REFUSED);
+        OpenResult opened =
+                directory.logs().open(id, new byte[] {1}, LogConfig.DEFAULT, Samples.TIMESTAMP, Losses.REFUSED);
         log = ((OpenResult.Opened) opened).log();
         log.start(loop::add, new LogListener() {
             @Override

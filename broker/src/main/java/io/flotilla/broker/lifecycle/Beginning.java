@@ -68,7 +68,7 @@ record Beginning(int nodeId, long lostUntil, Collection<UUID> directories) {
         return all.opened().stream()
                 .filter(directory -> directory.failure() != null
                         && directories.contains(directory.identity().directoryId())
-                        && (isMissing || directory.contains(logId)))
+                        && (isMissing || directory.logs().contains(logId)))
                 .findFirst()
                 .orElse(null);
     }

@@ -68,7 +68,7 @@ public final class FoundLogs {
         directories.working().forEach(this::removeUnwanted);
         returned.forEach(this::forgetIfMuchIsHidden);
         Set<LogId> all = new LinkedHashSet<>();
-        directories.working().forEach(directory -> all.addAll(directory.logs()));
+        directories.working().forEach(directory -> all.addAll(directory.logs().list()));
         all.forEach(this::keepOneCopy);
         // Last: after a crash all this is looked at again.
         directories.working().forEach(this::noteRegistration);
@@ -126,7 +126,7 @@ public final class FoundLogs {
     // ---- what metadata does not want here
 
     private void removeUnwanted(LogDirectory directory) {
-        for (LogId found : directory.logs()) {
+        for (LogId found : directory.logs().list()) {
             TopicInfo topic = image.topic(found.topicId());
             if (isMetadata(found)) {
                 continue;
@@ -161,7 +161,7 @@ public final class FoundLogs {
     /** @throws UncheckedIOException when it is where it was, because no files can be opened */
     public static void setAside(LogDirectory directory, LogId found, String why) {
         try {
-            directory.setAside(found, why);
+            directory.logs().setAside(found, why);
         } catch (IOException e) {
             fail(directory, found.directoryName() + " cannot be set aside", e);
         }
@@ -170,7 +170,7 @@ public final class FoundLogs {
     /** @throws UncheckedIOException when that has not come to its end, because no files can be opened or there is no room */
     static void delete(LogDirectory directory, LogId logId, String why) {
         try {
-            directory.delete(logId);
+            directory.logs().delete(logId);
             LOG.info("{} deleted: {}", logId.directoryName(), why);
         } catch (ShortageException e) {
             throw new UncheckedIOException(e);
@@ -188,13 +188,13 @@ public final class FoundLogs {
             return;
         }
         int count = 0;
-        for (LogId log : directory.logs()) {
+        for (LogId log : directory.logs().list()) {
             try {
                 if (isMetadata(log)) {
                     continue;
                 } else if (!wasAlone(directory, lastSince, log)) {
                     count++;
-                    directory.setForgetful(log);
+                    directory.logs().setForgetful(log);
                 } else if (hasGoneOnElsewhere(directory, lastSince, log)) {
                     forgetVotes(directory, log);
                 }
@@ -268,7 +268,7 @@ public final class FoundLogs {
     private void keepOneCopy(LogId log) {
         List<LogDirectory> holders = directories
                 .working()
-                .filter(directory -> directory.contains(log))
+                .filter(directory -> directory.logs().contains(log))
                 .toList();
         if (holders.size() < 2) {
             return;
@@ -291,7 +291,7 @@ public final class FoundLogs {
                 delete(other.directory(), log, why);
             }
             // Also what could not be deleted: if that fails too, the directory has failed, and nobody opens it there.
-            if (other != newest && other.directory().contains(log)) {
+            if (other != newest && other.directory().logs().contains(log)) {
                 setAside(other.directory(), log, why);
             }
         }
@@ -316,7 +316,7 @@ public final class FoundLogs {
     /** Whether the replica of a log does not remember what it has promised, as far as its directory can tell now. */
     static boolean isForgetful(LogDirectory directory, LogId log) throws IOException {
         HardStateJournal journal = directory.journal();
-        return directory.isForgetful(log)
+        return directory.logs().isForgetful(log)
                 || journal != null && journal.load(log.group()).votedFor() == FORGOTTEN;
     }
 

@@ -14,7 +14,7 @@ import java.util.Collections;
  * @param members what it takes for its group if it has no data
  * @param alone whether no other broker has a replica, or is to have one: then nobody can give this one what it has lost, and nobody counts
  *     on it. Metadata says so; a log that has lost its end may know nothing of the others. Of the metadata itself the broker's properties say
- *     so, which may be older than the group: there the log's own note counts too ({@link io.flotilla.log.dir.LogDirectory#setShared}).
+ *     so, which may be older than the group: there the log's own note counts too ({@link io.flotilla.log.dir.DirectoryLogs#setShared}).
  * @param acceptsLosses whether somebody has said that it is to go on without what is damaged, whoever else may have it
  * @param options how the group is to run
  * @param restored where the object store has the base of a restored partition; null for any other

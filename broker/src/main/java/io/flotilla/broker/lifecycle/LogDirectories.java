@@ -194,7 +194,7 @@ public final class LogDirectories {
     }
 
     private static boolean holdsMetadata(LogDirectory directory) {
-        return directory.contains(METADATA);
+        return directory.logs().contains(METADATA);
     }
 
     private String describeUnusable() {
@@ -272,12 +272,15 @@ public final class LogDirectories {
 
     /** The logs in those that work. */
     public List<LogId> logs() {
-        return working().flatMap(directory -> directory.logs().stream()).toList();
+        return working().flatMap(directory -> directory.logs().list().stream()).toList();
     }
 
     /** The working directory that has a log, or null. */
     public LogDirectory holding(LogId id) {
-        return working().filter(directory -> directory.contains(id)).findFirst().orElse(null);
+        return working()
+                .filter(directory -> directory.logs().contains(id))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether a log was in a working directory and is in none now. */

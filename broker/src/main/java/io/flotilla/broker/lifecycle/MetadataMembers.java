@@ -71,8 +71,8 @@ final class MetadataMembers {
 
     private static boolean write(LogDirectory directory, LogId metadata) {
         try {
-            if (!directory.isShared(metadata)) {
-                directory.setShared(metadata);
+            if (!directory.logs().isShared(metadata)) {
+                directory.logs().setShared(metadata);
             }
             return true;
         } catch (ShortageException e) {

@@ -209,7 +209,7 @@ final class RepairBeforeOpening {
 
     private void beginAnew(DamagedSpot spot) {
         try {
-            directory.setAside(logId, "it cannot be repaired in place, so it is re-replicated");
+            directory.logs().setAside(logId, "it cannot be repaired in place, so it is re-replicated");
             attempt();
         } catch (ShortageException e) {
             await(e, () -> again(spot));
@@ -234,7 +234,7 @@ final class RepairBeforeOpening {
     private void put(DamagedSpot spot, ByteBuf batches, List<Integer> brokers, int next) {
         RepairResult result;
         try {
-            result = directory.repair(logId, spot, batches);
+            result = directory.logs().repair(logId, spot, batches);
         } catch (ShortageException | OutOfMemoryError e) {
             await(e, () -> again(spot));
             return;

@@ -176,17 +176,17 @@ public final class ReplicaOpener {
     private OpenResult openLog(LogId logId, LogDirectory directory, JoiningTerms terms, TopicConfig config) {
         try {
             boolean isMetadata = logId.equals(LogDirectories.METADATA);
-            Losses losses = terms.losses(isMetadata && directory.isShared(logId));
-            if (isMetadata && losses == Losses.ACCEPTED && directory.contains(logId)) {
-                directory.setAside(logId, "the cluster metadata is re-created");
+            Losses losses = terms.losses(isMetadata && directory.logs().isShared(logId));
+            if (isMetadata && losses == Losses.ACCEPTED && directory.logs().contains(logId)) {
+                directory.logs().setAside(logId, "the cluster metadata is re-created");
             }
             ByteBuf members = Unpooled.buffer();
-            ConfigurationCodec.write(members, directory.hasLost(logId) ? Configuration.NONE : terms.members());
+            ConfigurationCodec.write(members, directory.logs().hasLost(logId) ? Configuration.NONE : terms.members());
             OpenResult result = openLog(logId, directory, ByteBufUtil.getBytes(members), losses, config);
             if (result instanceof OpenResult.Damaged damaged && damaged.canBeSetAside() && losses != Losses.REFUSED) {
                 // Nothing of it can be kept; what others know of it is fetched from them, and this replica remembers
                 // nothing.
-                directory.setAside(logId, "none of it is usable, so it is re-created");
+                directory.logs().setAside(logId, "none of it is usable, so it is re-created");
                 result = openLog(logId, directory, ByteBufUtil.getBytes(members), losses, config);
             }
             return isMetadata && result instanceof OpenResult.Damaged damaged ? ofMetadata(damaged, losses) : result;
@@ -214,9 +214,9 @@ public final class ReplicaOpener {
         if (logId.equals(LogDirectories.METADATA) && losses == Losses.REFUSED) {
             // All of it is read at the start, and nobody else can help where it is damaged: better to know that
             // before anybody goes by it.
-            return directory.openCheckedLog(logId, members, logConfig, now);
+            return directory.logs().openChecked(logId, members, logConfig, now);
         }
-        return directory.openLog(logId, members, logConfig, now, losses);
+        return directory.logs().open(logId, members, logConfig, now, losses);
     }
 
     private Replica join(

@@ -48,7 +48,9 @@ final class RestoredLogs {
     CompletableFuture<Void> create(
             LogId id, LogDirectory directory, JoiningTerms terms, EventLoop loop, OpeningOwner owner) {
         Origin origin = terms.restored();
-        if (origin == null || terms.members().equals(Configuration.NONE) || directory.contains(id)) {
+        if (origin == null
+                || terms.members().equals(Configuration.NONE)
+                || directory.logs().contains(id)) {
             return CompletableFuture.completedFuture(null);
         }
         return Retry.run(
@@ -69,10 +71,12 @@ final class RestoredLogs {
             if (base.endOffset() > 0) {
                 ByteBuf configuration = Unpooled.buffer();
                 ConfigurationCodec.write(configuration, members);
-                directory.createLog(
-                        id,
-                        LogState.restoredSnapshot(
-                                ByteBufUtil.getBytes(configuration), base.logStartOffset(), base.manifest()));
+                directory
+                        .logs()
+                        .create(
+                                id,
+                                LogState.restoredSnapshot(
+                                        ByteBufUtil.getBytes(configuration), base.logStartOffset(), base.manifest()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);

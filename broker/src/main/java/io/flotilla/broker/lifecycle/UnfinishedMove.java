@@ -36,7 +36,7 @@ final class UnfinishedMove {
      * fails with {@link ReplicaOpener.DamagedException}.
      */
     CompletableFuture<Void> finish() {
-        if (!directory.contains(logId)) {
+        if (!directory.logs().contains(logId)) {
             return CompletableFuture.completedFuture(null);
         }
         return Retry.run(loop, RETRY_MS, this::attempt, this::isWantedStill);

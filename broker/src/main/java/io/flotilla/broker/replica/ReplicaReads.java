@@ -1,11 +1,13 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.remote.RemoteRange;
 import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
@@ -16,23 +18,32 @@ import org.slf4j.LoggerFactory;
 
 /** Reads a partition's whole log: from the object store below the local start, and from disk above it. Lives on the replica's loop. */
 @NullMarked
-final class ReplicaReads {
+public final class ReplicaReads {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaReads.class);
 
-    private final String name;
+    private final Replica replica;
     private final PartitionLog log;
     private final Shard shard;
     private final EventLoop loop;
+    private final ServingRules rules;
 
-    ReplicaReads(String name, PartitionLog log, Shard shard) {
-        this.name = name;
+    ReplicaReads(Replica replica, PartitionLog log, Shard shard, ServingRules rules) {
+        this.replica = replica;
         this.log = log;
         this.shard = shard;
         this.loop = shard.loop();
+        this.rules = rules;
     }
 
-    /** Reads for a consumer. Does not wait for the object store, so the result may be {@code Downloading}. */
-    CompletableFuture<ReadResult> readToSend(long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
+    /**
+     * Reads committed batches for a consumer, starting with the one that holds {@code offset}. The bytes may stay in a file
+     * ({@link io.flotilla.log.fs.FileBytes}). Completes on the loop, at once if the batches are in memory. Never waits for the object
+     * store: below the local start the result is {@code Tiered}, {@code Downloading} or {@code StoreUnavailable}.
+     *
+     * @param atLeastOne return the first batch even if it is larger than {@code maxBytes}
+     */
+    public CompletableFuture<ReadResult> read(long offset, int maxBytes, boolean atLeastOne) {
+        long limitOffset = readableEnd();
         return read(
                 offset,
                 limitOffset,
@@ -41,8 +52,9 @@ final class ReplicaReads {
                 from -> log.fetchToSend(from, limitOffset, maxBytes, atLeastOne));
     }
 
-    /** Reads like {@link #readToSend}, with the aborted transactions that overlap the batches. */
-    CompletableFuture<ReadResult> readCommitted(long offset, long limitOffset, int maxBytes, boolean atLeastOne) {
+    /** Reads like {@link #read(long, int, boolean)}, up to the last stable offset, and lists the aborted transactions that overlap. */
+    public CompletableFuture<ReadResult> readStable(long offset, int maxBytes, boolean atLeastOne) {
+        long limitOffset = replica.lastStableOffset();
         return read(
                 offset,
                 limitOffset,
@@ -51,8 +63,28 @@ final class ReplicaReads {
                 from -> log.fetchCommitted(from, limitOffset, maxBytes, atLeastOne));
     }
 
+    /** Reads committed batches for a state machine. Fails with {@link NotLeaderException} if the offset cannot be read here. */
+    CompletableFuture<ByteBuf> readIntoMemory(long offset, int maxBytes) {
+        return readCopy(offset, readableEnd(), maxBytes).thenApply(result -> {
+            if (result instanceof ReadResult.Batches batches) {
+                return batches.bytes();
+            }
+            if (result instanceof ReadResult.Tiered tiered) {
+                return tiered.bytes();
+            }
+            if (result instanceof ReadResult.Damaged damaged) {
+                replica.damaged(damaged.damage());
+            }
+            throw new NotLeaderException(replica.name() + " cannot be read at offset " + offset + ": " + result);
+        });
+    }
+
+    private long readableEnd() {
+        return rules.readable(replica.highWatermark(), log.logEndOffset());
+    }
+
     /** Reads at least one batch into memory, and waits for the object store if it must. */
-    CompletableFuture<ReadResult> readCopy(long offset, long limitOffset, int maxBytes) {
+    private CompletableFuture<ReadResult> readCopy(long offset, long limitOffset, int maxBytes) {
         return read(offset, limitOffset, maxBytes, true, from -> log.fetch(from, limitOffset, maxBytes, true))
                 .thenCompose(result -> result instanceof ReadResult.Downloading downloading
                         ? downloading.done().thenComposeAsync(done -> readCopy(offset, limitOffset, maxBytes), loop)
@@ -93,13 +125,15 @@ final class ReplicaReads {
                 : store.read(remoteRange(offset, limitOffset), limitOffset, maxBytes, atLeastOne);
     }
 
-    CompletableFuture<RecordPosition> findByTimestamp(long timestamp, long limitOffset) {
+    /** Like {@link PartitionLog#findByTimestamp}, tiered records included. If the object store fails, the result fails on any thread. */
+    public CompletableFuture<RecordPosition> findByTimestamp(long timestamp, long limitOffset) {
         return log.findByTimestamp(timestamp, limitOffset)
                 .thenCompose(local ->
                         searchBelow(local, limitOffset, (store, range) -> store.findByTimestamp(range, timestamp)));
     }
 
-    CompletableFuture<RecordPosition> findMaxTimestamp(long limitOffset) {
+    /** Like {@link PartitionLog#findMaxTimestamp}, tiered records included. */
+    public CompletableFuture<RecordPosition> findMaxTimestamp(long limitOffset) {
         return log.findMaxTimestamp(limitOffset)
                 .thenCompose(local ->
                         searchBelow(local, limitOffset, (store, range) -> store.findMaxTimestamp(range, local)));
@@ -133,7 +167,7 @@ final class ReplicaReads {
                             LOG.atError(),
                             "{}: records below offset {} are in the object store, and this broker has none. Set"
                                     + " remote.log.storage.system.enable and remote.storage.url",
-                            name,
+                            replica.name(),
                             log.localStartOffset());
         }
         return store;

@@ -1,6 +1,7 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.coordinator.NotLeaderException;
+import io.flotilla.broker.coordinator.PartitionTransactions;
 import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.replica.produce.Acks;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Appender} at once, or through the {@link Backlog} if it must wait. Runs on the replica's loop and owns the batches it gets.
  */
 @NullMarked
-final class ReplicaWrites {
+public final class ReplicaWrites {
     private final Replica replica;
     private final Clock clock;
     private final Backlog backlog;
@@ -44,8 +45,27 @@ final class ReplicaWrites {
         this.minInSync = minInSync;
     }
 
-    /** See {@link Replica#produce(ByteBuf, VerificationGuard, Acks, long, Consumer)}. */
-    void produce(ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+    /**
+     * Appends one validated batch, and reports its commit or the error that prevented it.
+     *
+     * @param deadlineNanos when to answer REQUEST_TIMED_OUT; the batch may still commit. Time in the {@link Backlog} does not count, and
+     *     for {@link Acks#MAJORITY} the deadline applies only while the partition is stalled
+     */
+    public void produce(ByteBuf batch, long deadlineNanos, Consumer<ProduceResult> done) {
+        produce(batch, Acks.MAJORITY, deadlineNanos, done);
+    }
+
+    /** Appends a batch, and reports when the replicas that {@code acks} names hold it. */
+    public void produce(ByteBuf batch, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
+        produce(batch, VerificationGuard.NONE, acks, deadlineNanos, done);
+    }
+
+    /**
+     * Appends a batch that may be transactional. A batch that opens a transaction needs a guard from {@link Replica#transactions}, taken
+     * before the coordinator verified the partition. A batch whose transaction has ended gets INVALID_TXN_STATE.
+     */
+    public void produce(
+            ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
         if (mustWait(batch)) {
             enqueue(
                     batch,
@@ -57,8 +77,11 @@ final class ReplicaWrites {
         }
     }
 
-    /** See {@link Replica#appendMarker}. */
-    void appendMarker(
+    /**
+     * Appends a transaction marker unless {@link PartitionTransactions#checkMarker} refuses it, and reports its commit. Works even when
+     * the disk is short of free space.
+     */
+    public void appendMarker(
             TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
         ByteBuf batch = marker.toBatch(ReplicaStorage.HEAP, clock.millis());
         LongConsumer append = waitedNanos -> {

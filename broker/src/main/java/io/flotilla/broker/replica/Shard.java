@@ -217,7 +217,7 @@ public final class Shard {
             boolean exhausted = budgetExhausted.getAsBoolean();
             // Who is told may wait anew, here or elsewhere.
             List.copyOf(waited).forEach(replica -> {
-                if (!replica.expireWaiters(now, exhausted)) {
+                if (!replica.waiters().expire(now, exhausted)) {
                     waited.remove(replica);
                 }
             });

@@ -83,8 +83,9 @@ final class ChunkReader {
     }
 
     private void read(long offset) {
-        CompletableFuture<ReadResult> read =
-                readCommitted ? replica.readStable(offset, CHUNK_BYTES, true) : replica.read(offset, CHUNK_BYTES, true);
+        CompletableFuture<ReadResult> read = readCommitted
+                ? replica.reads().readStable(offset, CHUNK_BYTES, true)
+                : replica.reads().read(offset, CHUNK_BYTES, true);
         CompletableFuture<Outcome> indexed = read.thenCompose(result -> index(offset, result))
                 .exceptionally(thrown -> new Outcome(null, false, ErrorCode.KAFKA_STORAGE_ERROR));
         if (indexed.isDone()) {

@@ -109,7 +109,8 @@ final class SharePartition {
         ShareStart start = services.configs().apply(key.groupId()).start();
         long end = replica.highWatermark();
         if (start instanceof ShareStart.ByDuration duration) {
-            return replica.findByTimestamp(Math.max(0, services.clock().millis() - duration.ageMs()), end)
+            return replica.reads()
+                    .findByTimestamp(Math.max(0, services.clock().millis() - duration.ageMs()), end)
                     .thenApply(found -> found.offset() < 0 ? end : found.offset());
         }
         return CompletableFuture.completedFuture(start instanceof ShareStart.Earliest ? replica.logStartOffset() : end);
@@ -174,9 +175,9 @@ final class SharePartition {
         nextRecord.cancel();
         long deadlineNanos = lastFetchNanos + IDLE_NANOS;
         if (readCommitted) {
-            replica.awaitStableRecord(replica.lastStableOffset(), deadlineNanos, nextRecord);
+            replica.waiters().awaitStableRecord(replica.lastStableOffset(), deadlineNanos, nextRecord);
         } else {
-            replica.awaitRecord(replica.highWatermark(), deadlineNanos, nextRecord);
+            replica.waiters().awaitRecord(replica.highWatermark(), deadlineNanos, nextRecord);
         }
     }
 

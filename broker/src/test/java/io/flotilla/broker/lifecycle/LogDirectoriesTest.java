@@ -59,7 +59,7 @@ class LogDirectoriesTest {
     }
 
     private static void makeLog(LogDirectory directory, LogId id) throws IOException {
-        directory.openLog(id, new byte[0], CONFIG, 0, Losses.FETCHED);
+        directory.logs().open(id, new byte[0], CONFIG, 0, Losses.FETCHED);
         directory.abandon();
     }
 

@@ -179,8 +179,9 @@ class LostMetadataTest {
         int survivor = lost % 3 + 1;
         int killed = survivor % 3 + 1;
         cluster.cutOff(survivor);
-        cluster.loop.execute(() ->
-                metadata(lost).produce(Batches.of("a move"), cluster.loop.nanoTime() + 1_000_000_000, result -> {}));
+        cluster.loop.execute(() -> metadata(lost)
+                .writes()
+                .produce(Batches.of("a move"), cluster.loop.nanoTime() + 1_000_000_000, result -> {}));
         cluster.await(() -> metadata(killed).highWatermark() == 1);
         cluster.kill(killed);
         cluster.kill(lost);

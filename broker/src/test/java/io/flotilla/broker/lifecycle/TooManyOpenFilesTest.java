@@ -118,8 +118,8 @@ class TooManyOpenFilesTest extends RecoveryFixture {
 
     private ReadResult read(int broker) {
         CompletableFuture<ReadResult> read = new CompletableFuture<>();
-        cluster.loop.execute(
-                () -> cluster.replica(broker).read(0, SEGMENT_BYTES, true).thenAccept(read::complete));
+        cluster.loop.execute(() ->
+                cluster.replica(broker).reads().read(0, SEGMENT_BYTES, true).thenAccept(read::complete));
         cluster.await(read::isDone);
         if (read.join() instanceof ReadResult.Batches batches) {
             batches.bytes().release();

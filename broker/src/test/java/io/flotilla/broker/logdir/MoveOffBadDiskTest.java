@@ -50,7 +50,7 @@ class MoveOffBadDiskTest extends RecoveryFixture {
             long from = offset;
             CompletableFuture<ReadResult> read = new CompletableFuture<>();
             cluster.loop.execute(
-                    () -> cluster.replica(broker).read(from, 1, true).thenAccept(read::complete));
+                    () -> cluster.replica(broker).reads().read(from, 1, true).thenAccept(read::complete));
             cluster.await(read::isDone);
             if (read.join() instanceof ReadResult.Batches batches) {
                 reads.addAll(Batches.records(batches.bytes()));

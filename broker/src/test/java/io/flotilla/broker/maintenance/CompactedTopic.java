@@ -77,7 +77,7 @@ abstract class CompactedTopic {
         while (next < replica.highWatermark()) {
             long offset = next;
             CompletableFuture<ReadResult> read = CompletableFuture.completedFuture(replica)
-                    .thenComposeAsync(own -> own.read(offset, 1 << 20, true), cluster.loop);
+                    .thenComposeAsync(own -> own.reads().read(offset, 1 << 20, true), cluster.loop);
             cluster.await(read::isDone);
             ByteBuf bytes = ((ReadResult.Batches) read.join()).bytes();
             BatchCursor cursor = new BatchCursor().wrap(bytes);

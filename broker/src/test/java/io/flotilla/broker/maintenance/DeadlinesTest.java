@@ -134,7 +134,7 @@ class DeadlinesTest {
     }
 
     private long read(Replica replica, long offset, String key, List<String> values) {
-        CompletableFuture<ReadResult> read = replica.read(offset, 1 << 20, true);
+        CompletableFuture<ReadResult> read = replica.reads().read(offset, 1 << 20, true);
         cluster.await(read::isDone);
         ByteBuf bytes = ((ReadResult.Batches) read.join()).bytes();
         long next = offset;

@@ -58,7 +58,7 @@ class BacklogTest {
     private CompletableFuture<ProduceResult> send(Replica to, ByteBuf batch, Acks acks) {
         CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
         long deadline = cluster.loop.nanoTime() + TIMEOUT_MS * 1_000_000;
-        cluster.loop.execute(() -> to.produce(batch, acks, deadline, answer::complete));
+        cluster.loop.execute(() -> to.writes().produce(batch, acks, deadline, answer::complete));
         cluster.loop.run();
         return answer;
     }

@@ -144,8 +144,10 @@ class DamagedReplicaTest extends RecoveryFixture {
         for (long offset = 0; ; ) {
             long from = offset;
             CompletableFuture<ReadResult> read = new CompletableFuture<>();
-            cluster.loop.execute(() ->
-                    cluster.replica(broker).read(from, SEGMENT_BYTES, true).thenAccept(read::complete));
+            cluster.loop.execute(() -> cluster.replica(broker)
+                    .reads()
+                    .read(from, SEGMENT_BYTES, true)
+                    .thenAccept(read::complete));
             cluster.await(read::isDone);
             if (read.join() instanceof ReadResult.Damaged damaged) {
                 return damaged.damage();

@@ -26,8 +26,8 @@ class MinInSyncTest {
     private CompletableFuture<ProduceResult> send(ByteBuf batch) {
         CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
         Replica leader = cluster.replica(cluster.awaitLeader());
-        cluster.loop.execute(
-                () -> leader.produce(batch, Acks.ALL, cluster.loop.nanoTime() + 5_000_000_000L, answer::complete));
+        cluster.loop.execute(() ->
+                leader.writes().produce(batch, Acks.ALL, cluster.loop.nanoTime() + 5_000_000_000L, answer::complete));
         cluster.loop.run();
         return answer;
     }

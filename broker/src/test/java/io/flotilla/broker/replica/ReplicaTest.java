@@ -260,8 +260,8 @@ class ReplicaTest {
         holdDisks();
         CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
         long deadline = cluster.loop.nanoTime() + 1_000_000_000L;
-        cluster.loop.execute(
-                () -> cluster.replica(leader).produce(Batches.of("slow"), Acks.ALL, deadline, answer::complete));
+        cluster.loop.execute(() ->
+                cluster.replica(leader).writes().produce(Batches.of("slow"), Acks.ALL, deadline, answer::complete));
         cluster.await(answer::isDone);
         assertThat(answer.join().error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
         releaseDisks();

@@ -195,7 +195,7 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
     private CompletableFuture<ProduceResult> send(Replica replica, ByteBuf batch) {
         CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
         long deadline = loop.nanoTime() + PRODUCE_TIMEOUT_NANOS;
-        loop.execute(() -> replica.produce(batch, deadline, answer::complete));
+        loop.execute(() -> replica.writes().produce(batch, deadline, answer::complete));
         loop.run();
         return answer;
     }
@@ -248,7 +248,7 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
         while (next < replica.highWatermark()) {
             long offset = next;
             CompletableFuture<ReadResult> read = new CompletableFuture<>();
-            loop.execute(() -> replica.read(offset, 1 << 20, true).thenAccept(read::complete));
+            loop.execute(() -> replica.reads().read(offset, 1 << 20, true).thenAccept(read::complete));
             await(read::isDone);
             ByteBuf bytes = ((ReadResult.Batches) read.join()).bytes();
             Batches.records(bytes).stream()

@@ -38,7 +38,8 @@ public final class TestTransactions {
     ProduceResult write(ByteBuf batch, VerificationGuard guard) {
         CompletableFuture<ProduceResult> result = new CompletableFuture<>();
         Replica leader = leader();
-        cluster.loop.execute(() -> leader.produce(batch, guard, Acks.ALL, Replica.NO_DEADLINE, result::complete));
+        cluster.loop.execute(
+                () -> leader.writes().produce(batch, guard, Acks.ALL, Replica.NO_DEADLINE, result::complete));
         cluster.await(result::isDone);
         return result.join();
     }
@@ -48,7 +49,7 @@ public final class TestTransactions {
         CompletableFuture<ProduceResult> result = new CompletableFuture<>();
         Replica leader = leader();
         cluster.loop.execute(
-                () -> leader.appendMarker(marker, transactionVersion, Replica.NO_DEADLINE, result::complete));
+                () -> leader.writes().appendMarker(marker, transactionVersion, Replica.NO_DEADLINE, result::complete));
         cluster.loop.run();
         return result;
     }

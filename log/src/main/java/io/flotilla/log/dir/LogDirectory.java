@@ -7,27 +7,14 @@ import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.OpenFiles;
-import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.meta.MetaProperties;
-import io.flotilla.log.model.DamagedSpot;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogFailure;
-import io.flotilla.log.model.LogId;
-import io.flotilla.log.model.Losses;
-import io.flotilla.log.model.RepairResult;
-import io.flotilla.log.segment.LogFiles;
-import io.flotilla.log.segment.LogFlag;
-import io.flotilla.log.snapshot.Snapshot;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.EnumSet;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -74,6 +61,7 @@ public final class LogDirectory {
     private final PacedRemovals removals;
     private LogInventory inventory;
     private StopNote stop;
+    private DirectoryLogs logs;
     private volatile HardStateJournal journal;
 
     private LogDirectory(
@@ -143,6 +131,7 @@ public final class LogDirectory {
         boolean used = identity.check(expected);
         stop = new StopNote(files, path);
         inventory = new LogInventory(files, path, removals);
+        logs = new DirectoryLogs(this, inventory, open, stop, redo, removals);
         try {
             begin(expected);
         } catch (NoSpaceException e) {
@@ -167,30 +156,6 @@ public final class LogDirectory {
         journal = opened;
     }
 
-    /**
-     * Notes durably that the replica of a log that is here and not open may have forgotten votes and entries
-     * ({@link io.flotilla.log.PartitionLog#isForgetful}).
-     */
-    public void setForgetful(LogId id) throws IOException {
-        open.requireClosed(id);
-        filesOf(id).setForgetful();
-    }
-
-    /** Whether {@link #setForgetful} was called for a log that is here, or it was made that way; the journal may say so too. */
-    public boolean isForgetful(LogId id) throws IOException {
-        return filesOf(id).has(LogFlag.FORGETFUL);
-    }
-
-    /** Notes durably, also while the log is open, that others have a say in its group. */
-    public void setShared(LogId id) throws IOException {
-        filesOf(id).set(LogFlag.SHARED, true);
-    }
-
-    /** Whether {@link #setShared} was called for a log that is here. */
-    public boolean isShared(LogId id) throws IOException {
-        return filesOf(id).has(LogFlag.SHARED);
-    }
-
     /** Something failed that makes this directory useless: it takes no more writes, and its logs stop. */
     public void fail(String what, IOException cause) {
         flusher.fence(new LogFailure(LogFailure.Kind.IO, path + ": " + what + ": " + cause, cause));
@@ -203,20 +168,6 @@ public final class LogDirectory {
     /** Makes names in this directory durable. */
     DirectorySync names() {
         return names;
-    }
-
-    /** Whether what cannot be read here is a bad sector, and not all of the disk: then this fails, and the directory with it. */
-    void tryDisk(LogId id) throws IOException {
-        open.tryDisk(filesOf(id).directory());
-    }
-
-    /** A log has come here. */
-    void admit(LogId id) {
-        inventory.add(id);
-    }
-
-    private LogFiles filesOf(LogId id) {
-        return new LogFiles(files, path, id, names);
     }
 
     /** The threads for blocking work on this directory's disk. */
@@ -262,137 +213,9 @@ public final class LogDirectory {
         return journal;
     }
 
-    /** The partitions whose logs are here, by name. Does not block. */
-    public List<LogId> logs() {
-        return inventory.logs();
-    }
-
-    /**
-     * Whether a partition's log is here. Where a directory of its name has lost what it says of itself, the journal tells. Does not
-     * block.
-     */
-    public boolean contains(LogId id) {
-        return inventory.contains(id)
-                || inventory.mayContain(id)
-                        && journal != null
-                        && !journal.load(id.group()).equals(HardState.NONE);
-    }
-
-    /** Whether a partition's group is known here, but its log is gone. */
-    public boolean hasLost(LogId id) throws NoSpaceException {
-        return !contains(id) && !begun().load(id.group()).equals(HardState.NONE);
-    }
-
-    private HardStateJournal begun() throws NoSpaceException {
-        HardStateJournal opened = journal;
-        if (opened == null) {
-            throw new NoSpaceException("Log directory " + path + " is full", null);
-        }
-        return opened;
-    }
-
-    /**
-     * Opens a partition's log, creating it when absent. Logs of different partitions can be opened at the same time. What was
-     * committed before and is not here any more makes the replica forgetful ({@link io.flotilla.log.PartitionLog#isForgetful}).
-     *
-     * @param initialConfiguration the configuration of the group if the log is created
-     * @param nowMs the present time
-     * @param losses what is done about entries that are lost
-     * @throws ShortageException when the disk is full or no file can be opened: it may be tried again, and nothing is damaged by it
-     * @throws IOException when the disk fails
-     */
-    public OpenResult openLog(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs, Losses losses)
-            throws IOException {
-        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, losses, false), nowMs);
-    }
-
-    /**
-     * Creates a log that begins with a snapshot, for {@link #openLog} to find. Does nothing if a log of that name is here, or this one
-     * was.
-     */
-    public void createLog(LogId id, Snapshot first) throws IOException {
-        open.requireClosed(id);
-        if (!hasLost(id) && !files.exists(filesOf(id).directory())) {
-            open.createFiles(id, filesOf(id), first, EnumSet.noneOf(LogFlag.class), begun());
-            inventory.add(id);
-        }
-    }
-
-    /** Opens a log that nobody else has: all of it is checked first, not only what came after its newest snapshot. */
-    public OpenResult openCheckedLog(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs)
-            throws IOException {
-        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, Losses.REFUSED, true), nowMs);
-    }
-
-    private OpenResult open(OpenLogs.Request request, long nowMs) throws IOException {
-        LogId id = request.id();
-        open.requireClosed(id);
-        OpenResult result = open.open(request, begun(), stop.last(id), nowMs);
-        if (result instanceof OpenResult.Opened) {
-            inventory.add(id);
-            stop.recovered(id);
-        }
-        return result;
-    }
-
-    /**
-     * Repairs a log that could not be opened for damage, with batches from another replica: they must be committed ones, and
-     * begin with the spot's. {@link #openLog} then tells what more there is to repair.
-     *
-     * @param batches stay the caller's
-     */
-    public RepairResult repair(LogId id, DamagedSpot spot, ByteBuf batches) throws IOException {
-        open.requireClosed(id);
-        return open.repair(filesOf(id), spot, batches);
-    }
-
-    /**
-     * Deletes a log that is not open: renames it now, frees its space later. Its group's term and vote are forgotten.
-     *
-     * @throws ShortageException when there is no room for a note of it, or no file can be opened: to be called again, and no log of
-     *     this group is to be made here before that
-     */
-    public void delete(LogId id) throws IOException {
-        delete(id, false);
-    }
-
-    /** @param keepsFiles whether they are only put out of the way, because they hold what could not be read */
-    void delete(LogId id, boolean keepsFiles) throws IOException {
-        open.requireClosed(id);
-        LogFiles logFiles = filesOf(id);
-        if (files.exists(logFiles.directory()) && keepsFiles) {
-            LOG.warn("Set {} aside as {}", logFiles.directory(), logFiles.retire(LogFiles.STRAY));
-        } else if (files.exists(logFiles.directory())) {
-            removals.add(logFiles.retire(LogFiles.DELETE));
-        }
-        inventory.remove(id);
-        open.removed(id);
-        stop.recovered(id);
-        if (journal != null) {
-            // Last, for it may need some of the room that is made by now.
-            redo.forget(id.group());
-            journal.forget(id.group());
-        }
-    }
-
-    /**
-     * Puts a damaged or unknown log, not open, out of the way: it is renamed, never opened again and never removed. Its
-     * group's term and vote stay; how far it was committed is forgotten, so that it can be created anew and rebuilt.
-     *
-     * @param why for people
-     * @return where it is now
-     */
-    public Path setAside(LogId id, String why) throws IOException {
-        open.requireClosed(id);
-        Path stray = filesOf(id).retire(LogFiles.STRAY);
-        inventory.remove(id);
-        open.removed(id);
-        if (journal != null) {
-            journal.forgetCommitted(id.group());
-        }
-        stop.recovered(id);
-        LOG.warn("{} in {}: {}; kept as {}", id.directoryName(), path, why, stray.getFileName());
-        return stray;
+    /** The partition logs in this directory. Does not block. */
+    public DirectoryLogs logs() {
+        return logs;
     }
 
     /**

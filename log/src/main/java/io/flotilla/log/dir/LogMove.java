@@ -215,7 +215,7 @@ public final class LogMove {
         }
         if (!unreadable.isEmpty()) {
             // Of a disk that is away for a moment the log is not to be taken.
-            from.tryDisk(id);
+            from.logs().tryDisk(id);
         }
         String origin = Ids.format(from.identity().directoryId()) + "\n";
         SmallFiles.write(
@@ -267,8 +267,8 @@ public final class LogMove {
             }
             to.names().sync();
         });
-        to.admit(id);
-        step(from, "cannot be moved away", () -> from.delete(id, !unreadable.isEmpty()));
+        to.logs().admit(id);
+        step(from, "cannot be moved away", () -> from.logs().delete(id, !unreadable.isEmpty()));
         step(to, "cannot be taken over", () -> removeNote(targetFiles, moved.resolve(MOVED_FROM)));
     }
 

@@ -12,9 +12,9 @@ public sealed interface OpenResult {
     record Opened(PartitionLog log, RecoveryReport report) implements OpenResult {}
 
     /**
-     * The files cannot be trusted. Nothing was changed; {@link LogDirectory#setAside} makes room for a rebuild from peers.
+     * The files cannot be trusted. Nothing was changed; {@link DirectoryLogs#setAside} makes room for a rebuild from peers.
      *
-     * @param spot where a repair from peers can begin ({@link LogDirectory#repair}), or null
+     * @param spot where a repair from peers can begin ({@link DirectoryLogs#repair}), or null
      * @param remains what {@link io.flotilla.log.model.Losses#ACCEPTED} would go on with, or null where the files are another partition's
      */
     record Damaged(Damage damage, DamagedSpot spot, Remains remains) implements OpenResult {

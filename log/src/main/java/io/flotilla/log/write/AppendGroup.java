@@ -18,7 +18,7 @@ final class AppendGroup {
 
     /** One of them; it holds a reference to the bytes. */
     record Append(Segment segment, long position, ByteBuf bytes, int generation, long lastIndex, int term, int entries)
-            implements LogWriter.Work {}
+            implements WriteQueue.Work {}
 
     private final List<Append> appends = new ArrayList<>();
     private ByteBuffer[] buffers = new ByteBuffer[2];

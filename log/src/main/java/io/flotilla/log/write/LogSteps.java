@@ -9,7 +9,6 @@ import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.SegmentPatch;
-import io.flotilla.log.write.LogWriter.Step;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,12 +26,20 @@ import org.slf4j.LoggerFactory;
 public final class LogSteps {
     private static final Logger LOG = LoggerFactory.getLogger(LogSteps.class);
 
+    /** A change to the log's files. */
+    @FunctionalInterface
+    public interface Step {
+        void run() throws IOException;
+    }
+
     private final LogWriter writer;
+    private final ActiveFile file;
     private final LogFiles files;
     private final Executor loop;
 
-    LogSteps(LogWriter writer, LogFiles files, Executor loop) {
+    LogSteps(LogWriter writer, ActiveFile file, LogFiles files, Executor loop) {
         this.writer = writer;
+        this.file = file;
         this.files = files;
         this.loop = loop;
     }
@@ -46,7 +53,7 @@ public final class LogSteps {
     public void roll(Segment closed, long next) {
         Step writeIndexes = writeIndexes(closed);
         writer.then(() -> {
-            writer.closeFile();
+            file.close();
             writeIndexes.run();
             files.createSegment(next);
         });
@@ -63,7 +70,7 @@ public final class LogSteps {
             for (long baseOffset : baseOffsets) {
                 files.dropSegment(baseOffset);
             }
-            FileHandle handle = writer.open(active);
+            FileHandle handle = file.open(active);
             UnreadableEndException.check(handle, size);
             handle.truncate(size);
             // Before anything is written there again, or a crash could mix old batches with new.
@@ -100,7 +107,7 @@ public final class LogSteps {
      */
     public void install(long index, byte[] bytes, long segment, Consumer<Path> replaced) {
         writer.thenUndo(() -> {
-            writer.closeFile();
+            file.close();
             files.install(index, bytes, segment, replaced);
         });
     }
@@ -161,14 +168,14 @@ public final class LogSteps {
     public void close(Segment active) {
         Step writeIndexes = writeIndexes(active);
         writer.thenUndo(() -> {
-            writer.closeFile();
+            file.close();
             writeIndexes.run();
         });
     }
 
     /** Closes the active segment, whose index files need no update. */
     public void close() {
-        writer.thenUndo(writer::closeFile);
+        writer.thenUndo(file::close);
     }
 
     /** Encodes a segment's indexes now; the step writes them. */

@@ -2,7 +2,6 @@ package io.flotilla.log.write;
 
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.flush.RedoTarget;
-import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.model.LogFailure;
@@ -11,11 +10,12 @@ import io.flotilla.log.redo.RedoFrame;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.write.AppendGroup.Append;
+import io.flotilla.log.write.LogSteps.Step;
+import io.flotilla.log.write.WriteQueue.Change;
+import io.flotilla.log.write.WriteQueue.Work;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Carries out, in order and in the background, what a log's loop decided: appends, and the {@link LogSteps} that change files. Consecutive
@@ -52,35 +52,16 @@ public final class LogWriter extends RedoTarget {
         void failed(LogFailure failure);
     }
 
-    /** A change to the log's files. */
-    @FunctionalInterface
-    public interface Step {
-        void run() throws IOException;
-    }
-
-    /** Something queued. */
-    sealed interface Work permits Append, Change {
-        /** The bytes it holds a reference to, or null. */
-        ByteBuf bytes();
-    }
-
-    /** A step that is queued. */
-    private record Change(Step step, ByteBuf bytes) implements Work {}
-
     private final GroupId id;
     private final LogFiles files;
     private final Flusher flusher;
-    private final OpenSegments openSegments;
     private final Executor loop;
     private final Progress progress;
     private final LogSteps steps;
-    private final ConcurrentLinkedQueue<Work> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicLong queuedBytes = new AtomicLong();
+    private final WriteQueue queue;
     private volatile boolean caching;
     private volatile long syncInterval = Long.MAX_VALUE;
     private volatile long mustSyncIndex;
-    /** The directory failed: some of the queue is dropped, and nothing that stood after it may be done. */
-    private volatile boolean abandoned;
     /** Why nothing more is to be written though the directory works; null as long as it is. */
     private volatile LogFailure discarded;
 
@@ -90,17 +71,8 @@ public final class LogWriter extends RedoTarget {
     private boolean kicked;
 
     // Touched by the flushing thread only.
-    private FileHandle handle;
-    private long handleBase = -1;
-
-    /** The second in which {@link OpenSegments} last heard of a write to the open file. */
-    private long writtenSecond;
-
-    /** The flush that is running has opened the file. */
-    private boolean justOpened;
-
+    private final ActiveFile file;
     private final AppendGroup group = new AppendGroup();
-    private long unsynced;
     private long unsyncedEntries;
     private Append lastWritten;
 
@@ -108,10 +80,6 @@ public final class LogWriter extends RedoTarget {
     private boolean syncDue;
     /** How much of the queue goes to the redo journal in this round. */
     private int redoAppends;
-    /** Bytes of the segment that are durable in the redo journal only. */
-    private long owedBytes;
-    /** What is being done, or was when there was a shortage. */
-    private Work current;
 
     private boolean failureReported;
 
@@ -121,10 +89,11 @@ public final class LogWriter extends RedoTarget {
         this.id = id;
         this.files = files;
         this.flusher = flusher;
-        this.openSegments = openSegments;
         this.loop = loop;
         this.progress = progress;
-        this.steps = new LogSteps(this, files, loop);
+        this.queue = new WriteQueue(flusher);
+        this.file = new ActiveFile(this, files, flusher, openSegments);
+        this.steps = new LogSteps(this, file, files, loop);
     }
 
     /** Whether to report appends once written, and sync them later. See {@link LogSteps#setCaching}. */
@@ -144,30 +113,17 @@ public final class LogWriter extends RedoTarget {
 
     /** Queues an append; takes a reference to the bytes of its own. {@link #kick} when all is queued. */
     public void append(TailChunk chunk, int generation) {
-        count(chunk.size());
-        queue.add(new Append(
-                chunk.segment(),
-                chunk.position(),
-                chunk.bytes().retain(),
-                generation,
-                chunk.lastIndex(),
-                chunk.term(),
-                (int) (chunk.lastIndex() - chunk.firstIndex() + 1)));
-    }
-
-    private void count(long change) {
-        queuedBytes.addAndGet(change);
-        flusher.queued(change);
+        queue.addAppend(chunk, generation);
     }
 
     /** Bytes queued and not yet written. */
     public long queuedBytes() {
-        return queuedBytes.get();
+        return queue.bytes();
     }
 
     /** Queues a step; what was queued before is durable when it runs. */
     void then(Step step) {
-        queue.add(new Change(step, null));
+        queue.addStep(step, null);
     }
 
     /** Queues a step that changes what was appended before, or after which the writer is not there to tell of such a change. */
@@ -181,7 +137,7 @@ public final class LogWriter extends RedoTarget {
             bar();
             step.run();
         };
-        queue.add(new Change(barred, bytes));
+        queue.addStep(barred, bytes);
     }
 
     /** What was appended until now is in the segment, and must not be written there again after a stop. */
@@ -227,7 +183,7 @@ public final class LogWriter extends RedoTarget {
      * own, so that waits for {@link #kick}, or until it is much more.
      */
     public void kickLater() {
-        if (queuedBytes.get() > MOST_PATIENT_BYTES) {
+        if (queue.bytes() > MOST_PATIENT_BYTES) {
             kick();
         } else if (!hasMuchToWrite()) {
             flusher.markPatient(this);
@@ -245,14 +201,13 @@ public final class LogWriter extends RedoTarget {
 
     private void discard() throws IOException {
         drop();
-        if (discarded.kind() == LogFailure.Kind.UNREADABLE && !abandoned) {
+        if (discarded.kind() == LogFailure.Kind.UNREADABLE && !queue.isAbandoned()) {
             // It is opened again after this, and may be cut or repaired then.
             sync();
             bar();
         }
-        closeFile();
-        unsynced = 0;
-        settled();
+        file.close();
+        file.clearPending();
         abandon(discarded);
     }
 
@@ -262,12 +217,11 @@ public final class LogWriter extends RedoTarget {
             discard();
             return;
         }
-        justOpened = false;
+        file.beginFlush();
         try {
             group.restoreBuffers();
-            for (Work work = next(); work != null; work = next()) {
-                // Kept until it is done, in case there is a shortage now.
-                current = work;
+            for (Work work = queue.next(); work != null; work = queue.next()) {
+                queue.begin(work);
                 if (work instanceof Append append) {
                     if (group.isFullFor(append, MOST_UNSYNCED_BYTES)) {
                         writeGroup();
@@ -278,16 +232,16 @@ public final class LogWriter extends RedoTarget {
                     sync();
                     ((Change) work).step().run();
                 }
-                current = null;
+                queue.finishCurrent();
             }
             writeGroup();
             if (!caching || syncDue) {
                 syncAppends();
             }
-            if (justOpened && openSegments.isOverLimit()) {
+            if (file.wasOpenedOverLimit()) {
                 // The files that make way for it close in the next round, and this one may open thousands.
                 sync();
-                closeFile();
+                file.close();
             }
         } catch (ShortageException e) {
             group.forgetBuffers();
@@ -306,45 +260,24 @@ public final class LogWriter extends RedoTarget {
     }
 
     private boolean hasMuchToWrite() {
-        return queuedBytes.get() > MOST_REDO_BYTES;
-    }
-
-    private Work next() {
-        Work next = current != null ? current : queue.poll();
-        if (abandoned) {
-            current = next;
-            return null;
-        }
-        return next;
+        return queue.bytes() > MOST_REDO_BYTES;
     }
 
     @Override
     public void drop() {
         releaseGroup();
-        if (current != null) {
-            release(current);
-            current = null;
-        }
-    }
-
-    private void release(Work work) {
-        if (work instanceof Append append) {
-            count(-append.bytes().readableBytes());
-        }
-        if (work.bytes() != null) {
-            work.bytes().release();
-        }
+        queue.dropCurrent();
     }
 
     private void writeGroup() throws IOException {
         if (group.isEmpty()) {
             return;
         }
-        if (unsynced > 0 && unsynced + group.bytes() > MOST_UNSYNCED_BYTES) {
+        if (file.unsyncedBytes() > 0 && file.unsyncedBytes() + group.bytes() > MOST_UNSYNCED_BYTES) {
             syncAppends();
         }
-        group.write(open(group.first().segment().baseOffset()));
-        unsynced += group.bytes();
+        group.write(file.open(group.first().segment().baseOffset()));
+        file.addUnsynced(group.bytes());
         unsyncedEntries += group.entries();
         lastWritten = group.last();
         syncDue |= group.first().lastIndex() - group.first().entries() < mustSyncIndex;
@@ -357,7 +290,7 @@ public final class LogWriter extends RedoTarget {
     }
 
     private void releaseGroup() {
-        count(-group.bytes());
+        queue.subtract(group.bytes());
         group.clear();
     }
 
@@ -366,7 +299,12 @@ public final class LogWriter extends RedoTarget {
     @Override
     protected int redoBytes() {
         redoAppends = 0;
-        if (discarded != null || caching || unsynced > 0 || current != null || !group.isEmpty() || hasMuchToWrite()) {
+        if (discarded != null
+                || caching
+                || file.unsyncedBytes() > 0
+                || queue.hasCurrent()
+                || !group.isEmpty()
+                || hasMuchToWrite()) {
             return NOT_BY_REDO;
         }
         int bytes = 0;
@@ -379,20 +317,20 @@ public final class LogWriter extends RedoTarget {
             bytes += append.bytes().readableBytes();
             redoAppends++;
         }
-        return bytes <= MOST_REDO_BYTES && owedBytes + bytes <= MOST_OWED_BYTES ? bytes : NOT_BY_REDO;
+        return bytes <= MOST_REDO_BYTES && file.journaledBytes() + bytes <= MOST_OWED_BYTES ? bytes : NOT_BY_REDO;
     }
 
     @Override
     protected boolean write(RedoFrame frame) throws IOException {
         for (; redoAppends > 0; redoAppends--) {
-            Work next = next();
+            Work next = queue.next();
             if (next == null) {
                 return false;
             }
             group.add((Append) next);
         }
         try {
-            group.write(open(group.first().segment().baseOffset()), frame, id);
+            group.write(file.open(group.first().segment().baseOffset()), frame, id);
             return true;
         } catch (UnreadableEndException e) {
             stopAlone(e);
@@ -405,7 +343,7 @@ public final class LogWriter extends RedoTarget {
 
     @Override
     protected void redone() {
-        owedBytes += group.bytes();
+        file.addJournaled(group.bytes());
         report(group.last(), true);
         releaseGroup();
     }
@@ -421,55 +359,29 @@ public final class LogWriter extends RedoTarget {
         kick();
     }
 
-    /** Opens a segment's file, unless it is the one that is open. Only while flushing. */
-    FileHandle open(long baseOffset) throws IOException {
-        if (handleBase != baseOffset) {
-            closeFile();
-            handle = files.openSegment(baseOffset);
-            handleBase = baseOffset;
-            justOpened = true;
-            writtenSecond = -1;
-        }
-        if (writtenSecond != openSegments.second()) {
-            writtenSecond = openSegments.second();
-            openSegments.written(this);
-        }
-        return handle;
-    }
-
     /**
      * Has the file synced and closed in the next round. A sync through a later descriptor would not do: it may miss a write error that
      * happened in between. Any thread.
      */
     void closeFileSoon() {
-        then(this::closeFile);
+        then(file::close);
         kick();
     }
 
     /** Makes everything written durable, where it was written. */
     private void sync() throws IOException {
         syncAppends();
-        if (owedBytes > 0) {
-            handle.sync();
-            settled();
+        if (file.journaledBytes() > 0) {
+            file.sync();
         }
     }
 
     private void syncAppends() throws IOException {
-        if (unsynced > 0) {
-            handle.sync();
-            unsynced = 0;
+        if (file.unsyncedBytes() > 0) {
+            file.sync();
             unsyncedEntries = 0;
             syncDue = false;
-            settled();
             report(lastWritten, true);
-        }
-    }
-
-    private void settled() {
-        if (owedBytes > 0) {
-            owedBytes = 0;
-            flusher.redo().settled(this);
         }
     }
 
@@ -477,23 +389,10 @@ public final class LogWriter extends RedoTarget {
         loop.execute(() -> progress.done(done.generation(), done.lastIndex(), done.term(), synced));
     }
 
-    /** Closes the segment's file. Only while flushing. */
-    void closeFile() throws IOException {
-        if (handle != null) {
-            handle.close();
-            openSegments.closed(this);
-        }
-        handle = null;
-        handleBase = -1;
-    }
-
     /** Drops what is queued and reports the failure. Any thread. */
     @Override
     public void abandon(LogFailure failure) {
-        abandoned = true;
-        for (Work work = queue.poll(); work != null; work = queue.poll()) {
-            release(work);
-        }
+        queue.abandon();
         loop.execute(() -> {
             if (!failureReported) {
                 failureReported = true;

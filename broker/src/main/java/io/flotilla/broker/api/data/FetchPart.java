@@ -229,8 +229,8 @@ final class FetchPart {
             return nothing();
         }
         return readCommitted
-                ? replica.readStable(offset(), limit, atLeastOne).thenApply(this::noteAborted)
-                : replica.read(offset(), limit, atLeastOne);
+                ? replica.reads().readStable(offset(), limit, atLeastOne).thenApply(this::noteAborted)
+                : replica.reads().read(offset(), limit, atLeastOne);
     }
 
     private ReadResult noteAborted(ReadResult result) {
@@ -336,9 +336,9 @@ final class FetchPart {
         if (replica.term() != term) {
             loop.execute(wake);
         } else if (readCommitted) {
-            replica.awaitStableRecord(next, deadlineNanos, wait);
+            replica.waiters().awaitStableRecord(next, deadlineNanos, wait);
         } else {
-            replica.awaitRecord(next, deadlineNanos, wait);
+            replica.waiters().awaitRecord(next, deadlineNanos, wait);
         }
     }
 

@@ -132,9 +132,9 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
 
     private static CompletableFuture<RecordPosition> find(Replica replica, long timestamp, long end) {
         if (timestamp >= 0) {
-            return replica.findByTimestamp(timestamp, end);
+            return replica.reads().findByTimestamp(timestamp, end);
         } else if (timestamp == MAX_TIMESTAMP) {
-            return replica.findMaxTimestamp(end);
+            return replica.reads().findMaxTimestamp(end);
         } else if (timestamp == LATEST) {
             return CompletableFuture.completedFuture(new RecordPosition(end, -1, replica.term()));
         }

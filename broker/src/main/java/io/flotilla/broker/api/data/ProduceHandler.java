@@ -142,12 +142,11 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     result -> answers.setLater(slot, found.id(), result));
             replica.loop().execute(() -> Steps.take(answers.future, () -> transactions.produce(replica, append)));
         } else if (replica.loop().inEventLoop()) {
-            replica.produce(batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result));
+            replica.writes().produce(batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result));
         } else {
             replica.loop()
-                    .execute(() -> Steps.take(
-                            answers.future,
-                            () -> replica.produce(
+                    .execute(() -> Steps.take(answers.future, () -> replica.writes()
+                            .produce(
                                     batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result))));
         }
     }

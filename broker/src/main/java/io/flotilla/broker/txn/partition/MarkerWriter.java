@@ -52,8 +52,8 @@ public final class MarkerWriter {
         }
         CompletableFuture<ErrorCode> written = new CompletableFuture<>();
         long deadline = clock.nanoTime() + TIMEOUT_NANOS;
-        Runnable append = () ->
-                replica.appendMarker(marker, transactionVersion, deadline, result -> written.complete(result.error()));
+        Runnable append = () -> replica.writes()
+                .appendMarker(marker, transactionVersion, deadline, result -> written.complete(result.error()));
         if (replica.loop().inEventLoop()) {
             append.run();
         } else {

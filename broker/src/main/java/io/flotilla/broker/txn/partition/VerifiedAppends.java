@@ -59,7 +59,7 @@ public final class VerifiedAppends {
         this.verifier = verifier;
     }
 
-    /** Appends a batch as {@link Replica#produce} does, once it is verified. Call on the replica's loop; ownership passes. */
+    /** Appends a batch as {@link io.flotilla.broker.replica.ReplicaWrites#produce} does, once it is verified. Call on the replica's loop; ownership passes. */
     public void produce(Replica replica, Append append) {
         Key key = new Key(replica, append.writer().producer().id());
         Queue<Append> waiting = queues.get(key);
@@ -110,7 +110,7 @@ public final class VerifiedAppends {
     }
 
     private static void append(Replica replica, Append append, VerificationGuard guard) {
-        replica.produce(append.batch(), guard, append.acks(), append.deadlineNanos(), append.done());
+        replica.writes().produce(append.batch(), guard, append.acks(), append.deadlineNanos(), append.done());
     }
 
     /** Old clients treat errors that Produce never had as fatal (KAFKA-16386). All retry NOT_ENOUGH_REPLICAS. */

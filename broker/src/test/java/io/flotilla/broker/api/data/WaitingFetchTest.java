@@ -186,8 +186,11 @@ class WaitingFetchTest extends FetchFixture {
         for (int partition = 0; partition < 2; partition++) {
             PartitionId id = new PartitionId(TestCluster.topicId("two"), partition);
             ByteBuf batch = Batches.of("a");
-            cluster.loop.execute(
-                    () -> cluster.broker(leader).replicas().get(id).produce(batch, Long.MAX_VALUE / 2, result -> {}));
+            cluster.loop.execute(() -> cluster.broker(leader)
+                    .replicas()
+                    .get(id)
+                    .writes()
+                    .produce(batch, Long.MAX_VALUE / 2, result -> {}));
         }
         client.run();
         assertThat(answer).isNotDone();

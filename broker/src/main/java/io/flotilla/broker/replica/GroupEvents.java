@@ -1,0 +1,203 @@
+package io.flotilla.broker.replica;
+
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.membership.Reconciler;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.model.LogFailedException;
+import io.flotilla.raft.core.MembersNews;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.Role;
+import io.flotilla.raft.host.GroupListener;
+import io.flotilla.raft.message.AppendRequest;
+import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the decisions of a replica's Raft group. It tracks the replica's role, and passes commits and changes of leadership on to the
+ * log, the waiting requests and the {@link ReplicaListener}s. Used on the replica's loop only.
+ */
+@NullMarked
+final class GroupEvents implements GroupListener {
+    /** Operators find a stopped replica under the replica's logger. */
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+    private final Replica replica;
+    private final Shard shard;
+    private final PartitionLog log;
+    private final ServingRules rules;
+    private final Backlog backlog;
+    private final MinInSync minInSync;
+    private final ReplicaWaiters waiters;
+    private final ReplicaRepair repair;
+    private final Reconciler reconciler;
+    private final Rereplication rereplication;
+    private final InSyncReport inSyncReport;
+    private final List<ReplicaListener> listeners = new ArrayList<>();
+    private Role role = Role.FOLLOWER;
+
+    /** The replica must have created its log, waiters and {@link MinInSync} already. */
+    GroupEvents(
+            Replica replica,
+            Shard shard,
+            ServingRules rules,
+            Backlog backlog,
+            ReplicaRepair repair,
+            Reconciler reconciler,
+            Rereplication rereplication) {
+        this.replica = replica;
+        this.shard = shard;
+        this.log = replica.log();
+        this.rules = rules;
+        this.backlog = backlog;
+        this.minInSync = replica.minInSync();
+        this.waiters = replica.waiters();
+        this.repair = repair;
+        this.reconciler = reconciler;
+        this.rereplication = rereplication;
+        this.inSyncReport = new InSyncReport(replica, shard);
+    }
+
+    void addListeners(List<ReplicaListener> added) {
+        listeners.addAll(added);
+    }
+
+    /** Whether the replica has won the election of its term. */
+    boolean isElected() {
+        return role == Role.LEADER;
+    }
+
+    @Override
+    public void roleChanged(Role newRole, int leader, int newTerm) {
+        boolean anotherTerm = newTerm != replica.term;
+        boolean lost = role == Role.LEADER && (newRole != Role.LEADER || anotherTerm);
+        if (newRole == Role.LEADER && (role != Role.LEADER || anotherTerm)) {
+            shard.metrics().elections.increment();
+        }
+        // A follower with a leader becomes a candidate only in a transfer: other elections begin with a pre-vote.
+        if (role == Role.FOLLOWER && replica.leaderId != RaftCore.NO_NODE && newRole == Role.CANDIDATE) {
+            inSyncReport.takingOver(newTerm);
+        }
+        role = newRole;
+        replica.term = newTerm;
+        replica.leaderId = leader;
+        minInSync.membersChanged();
+        if (lost) {
+            shard.electionLog().lost(replica.name, newTerm);
+            setLeading(false);
+            waiters.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            repair.leadershipLost();
+        } else if (anotherTerm) {
+            // A fetch may be waiting for this very leader epoch, or may carry an older one.
+            waiters.failReads(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
+        shard.announcer().known(replica.id, leader, newTerm);
+        rereplication.startIfOutdated();
+    }
+
+    @Override
+    public void committed(long commitIndex) {
+        long firstIndex = log.firstIndex();
+        log.committed(commitIndex);
+        replica.publishPositions();
+        if (role == Role.LEADER) {
+            backlog.progressed();
+            backlog.resume();
+        }
+        waiters.completeWrites(commitIndex);
+        if (role == Role.LEADER && !replica.leading && log.termAt(commitIndex) == replica.term) {
+            shard.electionLog().won(replica.name, replica.term, replica.highWatermark);
+            replica.lastLedTerm = replica.term;
+            setLeading(true);
+        }
+        waiters.completeReads();
+        reportHighWatermark();
+        replica.tellFirstIndex(firstIndex);
+    }
+
+    /** Passes the high watermark to the listeners. */
+    void reportHighWatermark() {
+        for (ReplicaListener listener : listeners) {
+            listener.committed(replica, replica.highWatermark);
+        }
+    }
+
+    @Override
+    public void membersChanged(MembersNews news) {
+        minInSync.membersChanged();
+        reconciler.changed(news);
+    }
+
+    @Override
+    public void stale() {
+        rereplication.startAsStale();
+    }
+
+    @Override
+    public boolean keepsLogWhenAddedBack() {
+        return rereplication.checkRejoin();
+    }
+
+    @Override
+    public boolean takesEntries(AppendRequest request) {
+        return rereplication.checkEntries(request);
+    }
+
+    @Override
+    public void inSyncChanged(NodeSet inSync) {
+        if (rules.announces(!inSync.isEmpty())) {
+            inSyncReport.changed(inSync);
+        }
+    }
+
+    @Override
+    public void copied(long index) {
+        minInSync.copied(index);
+    }
+
+    @Override
+    public void refused(int from, String reason) {
+        shard.logThrottle()
+                .log(LOG.atWarn(), "{}: entries from broker {} were refused: {}", replica.name, from, reason);
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        // A failed disk stops many replicas at once, and the directory logs the stack trace.
+        LOG.error(
+                "{}: this replica has stopped; its data is kept as it is. Cause: {}",
+                replica.name,
+                cause.getMessage(),
+                cause instanceof LogFailedException ? null : cause);
+        replica.failure = String.valueOf(cause.getMessage());
+        resign(ErrorCode.KAFKA_STORAGE_ERROR);
+    }
+
+    /** Ends the replica's part in the group: stops announcing it as the leader, and fails all waiting requests with this error. */
+    void resign(ErrorCode error) {
+        role = Role.FOLLOWER;
+        setLeading(false);
+        inSyncReport.changed(NodeSet.EMPTY);
+        shard.announcer().offline(replica.id, !replica.closed);
+        waiters.failAll(error);
+    }
+
+    private void setLeading(boolean leading) {
+        if (replica.leading == leading) {
+            return;
+        }
+        replica.leading = leading;
+        reconciler.lead(leading);
+        for (ReplicaListener listener : listeners) {
+            if (leading) {
+                listener.leading(replica);
+            } else {
+                listener.notLeading();
+            }
+        }
+    }
+}

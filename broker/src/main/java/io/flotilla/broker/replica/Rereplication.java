@@ -1,0 +1,82 @@
+package io.flotilla.broker.replica;
+
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.message.AppendRequest;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides when a follower must drop its log and re-replicate it, because Raft alone would keep records or a manifest that the other
+ * replicas no longer have. Used on the replica's loop only.
+ */
+@NullMarked
+final class Rereplication {
+    private final Replica replica;
+    private final PartitionLog log;
+    private final RecoveryWatch recoveries = new RecoveryWatch();
+
+    Rereplication(Replica replica, PartitionLog log) {
+        this.replica = replica;
+        this.log = log;
+    }
+
+    /**
+     * An outdated log may hold records that the other replicas deleted with tombstones that they have purged since. Once they have
+     * elected a leader without this replica, they need nothing from its log.
+     */
+    void startIfOutdated() {
+        if (!replica.isElected()
+                && replica.leaderId() != RaftCore.NO_NODE
+                && replica.config().compact()
+                && log.isOutdated()
+                && replica.group().core().isForgetful()) {
+            replica.beginAnew("it may hold records that all other replicas have deleted, so it is re-replicated");
+        }
+    }
+
+    /** The leader has purged tombstones or markers that this log lacks. */
+    void startAsStale() {
+        replica.beginAnew("it may hold records whose tombstones or transaction markers the leader has purged,"
+                + " so it is re-replicated");
+    }
+
+    /**
+     * Re-replicates a compacted log that rejoins its group, because the other replicas kept no tombstones for it while it was no member.
+     * The metadata log has no tombstones. Unlike {@link #startAsStale}, this also covers purges before format version 4, which left no
+     * marks.
+     *
+     * @return whether the replica keeps its log
+     */
+    boolean checkRejoin() {
+        if (!replica.config().compact() || replica.id().equals(PartitionId.METADATA)) {
+            return true;
+        }
+        replica.beginAnew("it predates this broker's removal from the partition and may hold deleted records,"
+                + " so it is re-replicated");
+        return false;
+    }
+
+    /**
+     * Re-replicates a tiered log if the entries cross an unsafe recovery. A snapshot brings a manifest that is ahead of the log, so a
+     * survivor may list other objects than its new leader, and no entry would reconcile the two.
+     *
+     * @return whether the replica may append the entries
+     */
+    boolean checkEntries(AppendRequest request) {
+        if (log.lastIndex() == 0) {
+            recoveries.began(request.term());
+        } else if ((log.manifest().isUsed() || replica.config().tiering().uploads())
+                && recoveries.isCrossedBy(log.lastTerm(), request.entries())) {
+            replica.beginAnew(
+                    "its manifest may differ from the leader's after an unsafe recovery, so it is re-replicated");
+            return false;
+        }
+        return true;
+    }
+
+    /** A snapshot has replaced the log, so earlier recoveries no longer matter. */
+    void snapshotInstalled() {
+        recoveries.began(replica.group().core().term());
+    }
+}

@@ -1,0 +1,222 @@
+package io.flotilla.log.dir;
+
+import io.flotilla.log.PacedRemovals;
+import io.flotilla.log.fs.NoSpaceException;
+import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.meta.HardState;
+import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.Losses;
+import io.flotilla.log.model.RepairResult;
+import io.flotilla.log.segment.LogFiles;
+import io.flotilla.log.segment.LogFlag;
+import io.flotilla.log.snapshot.Snapshot;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The partition logs of one {@link LogDirectory}: lists, creates, opens, repairs and deletes them, and keeps the directory's journals in
+ * step. Thread-safe. Methods block unless they say otherwise.
+ */
+@NullMarked
+public final class DirectoryLogs {
+    /** Operators set one level for everything that a log directory reports. */
+    private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
+
+    private final LogDirectory directory;
+    private final LogInventory inventory;
+    private final OpenLogs open;
+    private final StopNote stop;
+    private final DirectoryRedo redo;
+    private final PacedRemovals removals;
+
+    DirectoryLogs(
+            LogDirectory directory,
+            LogInventory inventory,
+            OpenLogs open,
+            StopNote stop,
+            DirectoryRedo redo,
+            PacedRemovals removals) {
+        this.directory = directory;
+        this.inventory = inventory;
+        this.open = open;
+        this.stop = stop;
+        this.redo = redo;
+        this.removals = removals;
+    }
+
+    /** Lists the logs, sorted by name. Does not block. */
+    public List<LogId> list() {
+        return inventory.logs();
+    }
+
+    /**
+     * Whether a partition's log is here. If a directory of that name has lost its {@code partition.metadata}, the journal decides. Does
+     * not block.
+     */
+    public boolean contains(LogId id) {
+        if (inventory.contains(id)) {
+            return true;
+        }
+        HardStateJournal journal = inventory.mayContain(id) ? directory.journal() : null;
+        return journal != null && !journal.load(id.group()).equals(HardState.NONE);
+    }
+
+    /** Whether the journal knows a partition's group, but its log is gone. */
+    public boolean hasLost(LogId id) throws NoSpaceException {
+        return !contains(id) && !requireJournal().load(id.group()).equals(HardState.NONE);
+    }
+
+    /**
+     * Opens a partition's log, and creates it if it is absent. Several threads may open different logs at once. If committed entries are
+     * missing, the log reports lost state ({@link io.flotilla.log.PartitionLog#isForgetful}).
+     *
+     * @param initialConfiguration the group's configuration if this call creates the log
+     * @param nowMs the current time
+     * @param losses what to do about lost entries
+     * @throws ShortageException if the disk is full or no file can be opened; this corrupts nothing, and the caller may retry
+     * @throws IOException if the disk fails
+     */
+    public OpenResult open(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs, Losses losses)
+            throws IOException {
+        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, losses, false), nowMs);
+    }
+
+    /** Opens a log that has no other replica. Checks the whole log first, not only the part after its newest snapshot. */
+    public OpenResult openChecked(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs)
+            throws IOException {
+        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, Losses.REFUSED, true), nowMs);
+    }
+
+    private OpenResult open(OpenLogs.Request request, long nowMs) throws IOException {
+        LogId id = request.id();
+        open.requireClosed(id);
+        OpenResult result = open.open(request, requireJournal(), stop.last(id), nowMs);
+        if (result instanceof OpenResult.Opened) {
+            inventory.add(id);
+            stop.recovered(id);
+        }
+        return result;
+    }
+
+    /** Creates a log that begins with a snapshot, without opening it. Does nothing if a log of that name is here, or this log was lost. */
+    public void create(LogId id, Snapshot first) throws IOException {
+        open.requireClosed(id);
+        if (!hasLost(id) && !directory.files().exists(filesOf(id).directory())) {
+            open.createFiles(id, filesOf(id), first, EnumSet.noneOf(LogFlag.class), requireJournal());
+            inventory.add(id);
+        }
+    }
+
+    /**
+     * Repairs a log that corruption kept from opening. The next attempt to open it reports any further corruption.
+     *
+     * @param batches committed batches from another replica, starting with the spot's; the caller keeps ownership
+     */
+    public RepairResult repair(LogId id, DamagedSpot spot, ByteBuf batches) throws IOException {
+        open.requireClosed(id);
+        return open.repair(filesOf(id), spot, batches);
+    }
+
+    /**
+     * Deletes a closed log, with its group's term and vote. Renames the log now, and frees its space later.
+     *
+     * @throws ShortageException if the disk is too full to record the deletion, or no file can be opened. The caller must retry before it
+     *     creates a log of this group here
+     */
+    public void delete(LogId id) throws IOException {
+        delete(id, false);
+    }
+
+    /** With {@code keepsFiles}, only sets the files aside, because they hold unreadable data. */
+    void delete(LogId id, boolean keepsFiles) throws IOException {
+        open.requireClosed(id);
+        LogFiles logFiles = filesOf(id);
+        if (directory.files().exists(logFiles.directory()) && keepsFiles) {
+            LOG.warn("Set {} aside as {}", logFiles.directory(), logFiles.retire(LogFiles.STRAY));
+        } else if (directory.files().exists(logFiles.directory())) {
+            removals.add(logFiles.retire(LogFiles.DELETE));
+        }
+        inventory.remove(id);
+        open.removed(id);
+        stop.recovered(id);
+        HardStateJournal journal = directory.journal();
+        if (journal != null) {
+            // Comes last, because it may need the space that the removal has freed.
+            redo.forget(id.group());
+            journal.forget(id.group());
+        }
+    }
+
+    /**
+     * Renames a closed log that is corrupt or unknown, so that the broker never opens or removes it. The journal keeps the group's term
+     * and vote but drops its commit index, so that the log can be re-created and re-replicated.
+     *
+     * @param why the reason, for the broker's log
+     * @return the log's new path
+     */
+    public Path setAside(LogId id, String why) throws IOException {
+        open.requireClosed(id);
+        Path stray = filesOf(id).retire(LogFiles.STRAY);
+        inventory.remove(id);
+        open.removed(id);
+        HardStateJournal journal = directory.journal();
+        if (journal != null) {
+            journal.forgetCommitted(id.group());
+        }
+        stop.recovered(id);
+        LOG.warn("{} in {}: {}; kept as {}", id.directoryName(), directory.path(), why, stray.getFileName());
+        return stray;
+    }
+
+    /** Records durably that a closed log's replica may have lost votes and entries ({@link io.flotilla.log.PartitionLog#isForgetful}). */
+    public void setForgetful(LogId id) throws IOException {
+        open.requireClosed(id);
+        filesOf(id).setForgetful();
+    }
+
+    /** Whether the log's files have the flag of {@link #setForgetful}. The journal may record lost state too. */
+    public boolean isForgetful(LogId id) throws IOException {
+        return filesOf(id).has(LogFlag.FORGETFUL);
+    }
+
+    /** Records durably that the log's group has other voters. The log may be open. */
+    public void setShared(LogId id) throws IOException {
+        filesOf(id).set(LogFlag.SHARED, true);
+    }
+
+    /** Whether the log's files have the flag of {@link #setShared}. */
+    public boolean isShared(LogId id) throws IOException {
+        return filesOf(id).has(LogFlag.SHARED);
+    }
+
+    /** Tests the disk after a read error: returns if only a sector is bad, and throws if the whole disk has failed. */
+    void tryDisk(LogId id) throws IOException {
+        open.tryDisk(filesOf(id).directory());
+    }
+
+    /** Registers a log that has moved into this directory. */
+    void admit(LogId id) {
+        inventory.add(id);
+    }
+
+    private LogFiles filesOf(LogId id) {
+        return new LogFiles(directory.files(), directory.path(), id, directory.names());
+    }
+
+    private HardStateJournal requireJournal() throws NoSpaceException {
+        HardStateJournal journal = directory.journal();
+        if (journal == null) {
+            throw new NoSpaceException("Log directory " + directory.path() + " is full", null);
+        }
+        return journal;
+    }
+}

@@ -1,0 +1,108 @@
+package io.flotilla.log.write;
+
+import io.flotilla.log.flush.Flusher;
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.segment.LogFiles;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one segment file that a {@link LogWriter} has open, and how many of its bytes need a sync. It reports the file's use to
+ * {@link OpenSegments}, and its syncs to the redo journal. Flushing thread only.
+ */
+@NullMarked
+final class ActiveFile {
+    private final LogWriter writer;
+    private final LogFiles files;
+    private final Flusher flusher;
+    private final OpenSegments openSegments;
+
+    private @Nullable FileHandle handle;
+
+    /** The base offset of the open segment; -1 while {@link #handle} is null. */
+    private long baseOffset = -1;
+
+    /** The second in which this last reported a write to {@link OpenSegments}. */
+    private long writtenSecond;
+
+    private boolean openedInThisFlush;
+    private long unsyncedBytes;
+    private long journaledBytes;
+
+    ActiveFile(LogWriter writer, LogFiles files, Flusher flusher, OpenSegments openSegments) {
+        this.writer = writer;
+        this.files = files;
+        this.flusher = flusher;
+        this.openSegments = openSegments;
+    }
+
+    /** Returns the file of the segment with this base offset. Closes another segment's file first, without a sync. */
+    FileHandle open(long segment) throws IOException {
+        if (baseOffset != segment) {
+            close();
+            handle = files.openSegment(segment);
+            baseOffset = segment;
+            openedInThisFlush = true;
+            writtenSecond = -1;
+        }
+        if (writtenSecond != openSegments.second()) {
+            writtenSecond = openSegments.second();
+            openSegments.written(writer);
+        }
+        return Objects.requireNonNull(handle);
+    }
+
+    /** Closes the file, if one is open, without a sync. */
+    void close() throws IOException {
+        if (handle != null) {
+            handle.close();
+            openSegments.closed(writer);
+        }
+        handle = null;
+        baseOffset = -1;
+    }
+
+    void beginFlush() {
+        openedInThisFlush = false;
+    }
+
+    /** Whether the running flush opened the file, and the directory now has too many open. */
+    boolean wasOpenedOverLimit() {
+        return openedInThisFlush && openSegments.isOverLimit();
+    }
+
+    /** Bytes that are written and not durable. */
+    long unsyncedBytes() {
+        return unsyncedBytes;
+    }
+
+    void addUnsynced(long bytes) {
+        unsyncedBytes += bytes;
+    }
+
+    /** Bytes that are written, and durable only in the redo journal. */
+    long journaledBytes() {
+        return journaledBytes;
+    }
+
+    void addJournaled(long bytes) {
+        journaledBytes += bytes;
+    }
+
+    /** Makes all written bytes durable in the file, which must be open. */
+    void sync() throws IOException {
+        Objects.requireNonNull(handle).sync();
+        clearPending();
+    }
+
+    /** Records that no bytes need a sync any more, so that the redo journal may overwrite its copies. */
+    void clearPending() {
+        unsyncedBytes = 0;
+        if (journaledBytes > 0) {
+            journaledBytes = 0;
+            flusher.redo().settled(writer);
+        }
+    }
+}
