@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -51,38 +52,47 @@ final class ConfigChanges {
         this.layers = layers;
     }
 
+    /** Builds one resource's result in either API's response. */
+    private interface ResultFactory<R> {
+        R of(short errorCode, String errorMessage, byte resourceType, String resourceName);
+    }
+
     Outcome<AlterConfigsResponse> replace(AlterConfigsRequest request) {
-        Set<ConfigResource> repeated = Duplicates.in(request.resources(), ConfigChanges::resource);
-        List<AlterConfigsResponse.Resource> results = new ArrayList<>();
-        for (AlterConfigsRequest.Resource asked : request.resources()) {
-            Refusal refusal = change(resource(asked), repeated, request.validateOnly(), () -> replacement(asked));
-            results.add(AlterConfigsResponse.Resource.builder()
-                    .resourceType(asked.resourceType())
-                    .resourceName(asked.resourceName())
-                    .errorCode(codeOf(refusal))
-                    .errorMessage(messageOf(refusal))
-                    .build());
-        }
-        return new Outcome<>(
-                request.validateOnly() ? List.of() : records,
-                AlterConfigsResponse.builder().responses(results).build());
+        return changeEach(
+                request.resources(),
+                request.validateOnly(),
+                ConfigChanges::resource,
+                ConfigChanges::replacement,
+                AlterConfigsResponse.Resource::new,
+                results -> new AlterConfigsResponse(0, results));
     }
 
     Outcome<IncrementalAlterConfigsResponse> change(IncrementalAlterConfigsRequest request) {
-        Set<ConfigResource> repeated = Duplicates.in(request.resources(), ConfigChanges::resource);
-        List<IncrementalAlterConfigsResponse.Resource> results = new ArrayList<>();
-        for (IncrementalAlterConfigsRequest.Resource asked : request.resources()) {
-            Refusal refusal = change(resource(asked), repeated, request.validateOnly(), () -> changed(asked));
-            results.add(IncrementalAlterConfigsResponse.Resource.builder()
-                    .resourceType(asked.resourceType())
-                    .resourceName(asked.resourceName())
-                    .errorCode(codeOf(refusal))
-                    .errorMessage(messageOf(refusal))
-                    .build());
+        return changeEach(
+                request.resources(),
+                request.validateOnly(),
+                ConfigChanges::resource,
+                this::changed,
+                IncrementalAlterConfigsResponse.Resource::new,
+                results -> new IncrementalAlterConfigsResponse(0, results));
+    }
+
+    /** Gives each resource the settings that {@code target} computes for it, and answers with one result for each. */
+    private <T, R, A> Outcome<A> changeEach(
+            List<T> requested,
+            boolean validateOnly,
+            Function<T, ConfigResource> resourceOf,
+            Function<T, SortedMap<String, String>> target,
+            ResultFactory<R> result,
+            Function<List<R>, A> response) {
+        Set<ConfigResource> repeated = Duplicates.in(requested, resourceOf);
+        List<R> results = new ArrayList<>();
+        for (T asked : requested) {
+            ConfigResource resource = resourceOf.apply(asked);
+            Refusal refusal = change(resource, repeated, validateOnly, () -> target.apply(asked));
+            results.add(result.of(codeOf(refusal), messageOf(refusal), resource.type(), resource.name()));
         }
-        return new Outcome<>(
-                request.validateOnly() ? List.of() : records,
-                IncrementalAlterConfigsResponse.builder().responses(results).build());
+        return new Outcome<>(validateOnly ? List.of() : records, response.apply(results));
     }
 
     private static ConfigResource resource(AlterConfigsRequest.Resource asked) {

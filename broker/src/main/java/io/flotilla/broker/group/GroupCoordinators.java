@@ -12,7 +12,6 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.Liveness;
-import java.util.Map;
 import java.util.function.IntSupplier;
 
 /** The group coordinators of this broker, on the partitions of {@code __consumer_offsets}; keys are group ids. Thread-safe. */
@@ -44,16 +43,13 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
 
     /** Describes {@link #TOPIC} as the broker's configuration asks for it. */
     public static InternalTopic topic(BrokerConfig config) {
-        return new InternalTopic(
+        return stateTopic(
                 TOPIC,
-                config.get(GroupProperties.OFFSETS_PARTITIONS),
-                config.get(GroupProperties.OFFSETS_REPLICATION_FACTOR),
-                config.explicit(GroupProperties.OFFSETS_REPLICATION_FACTOR) != null,
-                Map.of(
-                        "cleanup.policy",
-                        "compact",
-                        "segment.bytes",
-                        String.valueOf(config.get(GroupProperties.OFFSETS_SEGMENT_BYTES))));
+                config,
+                GroupProperties.OFFSETS_PARTITIONS,
+                GroupProperties.OFFSETS_REPLICATION_FACTOR,
+                GroupProperties.OFFSETS_SEGMENT_BYTES,
+                /* alwaysSynced= */ false);
     }
 
     @Override

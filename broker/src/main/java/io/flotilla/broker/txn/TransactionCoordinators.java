@@ -19,7 +19,6 @@ import io.flotilla.wire.message.TransactionOutcomesResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -49,15 +48,13 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
 
     /** Describes {@link #TOPIC} as the broker's configuration asks for it. Decisions are synced whatever the default for topics is. */
     public static InternalTopic topic(BrokerConfig config) {
-        return new InternalTopic(
+        return stateTopic(
                 TOPIC,
-                config.get(TransactionProperties.PARTITIONS),
-                config.get(TransactionProperties.REPLICATION_FACTOR),
-                config.explicit(TransactionProperties.REPLICATION_FACTOR) != null,
-                Map.of(
-                        "cleanup.policy", "compact",
-                        "write.caching", "false",
-                        "segment.bytes", String.valueOf(config.get(TransactionProperties.SEGMENT_BYTES))));
+                config,
+                TransactionProperties.PARTITIONS,
+                TransactionProperties.REPLICATION_FACTOR,
+                TransactionProperties.SEGMENT_BYTES,
+                /* alwaysSynced= */ true);
     }
 
     @Override

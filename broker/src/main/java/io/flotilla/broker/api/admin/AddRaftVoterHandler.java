@@ -30,15 +30,13 @@ public final class AddRaftVoterHandler extends MetadataLeaderHandler<AddRaftVote
             if (response.errorCode() != ErrorCode.NONE.code() || !request.ackWhenCommitted()) {
                 return CompletableFuture.completedFuture(response);
             }
-            return changes.await(context.loop(), request.voterId(), true, request.timeoutMs())
-                    .thenApply(settled -> settled
-                            ? response
-                            : error(
-                                    context,
-                                    request,
-                                    ErrorCode.REQUEST_TIMED_OUT,
-                                    "Broker " + request.voterId()
-                                            + " has not caught up yet; it will vote when it has"));
+            return changes.await(
+                    context.loop(),
+                    request.voterId(),
+                    true,
+                    request.timeoutMs(),
+                    response,
+                    (code, message) -> error(context, request, code, message));
         });
     }
 

@@ -1,18 +1,15 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.controller.ClusterController;
-import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.AlterConfigsRequest.Resource;
 import io.flotilla.wire.message.AlterConfigsResponse;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** AlterConfigs (KIP-133): replaces everything that is set on a resource. All versions mean the same. */
 public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfigsRequest, AlterConfigsResponse> {
@@ -24,8 +21,7 @@ public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfig
     public Access<AlterConfigsRequest, AlterConfigsResponse> access() {
         return Access.each(
                 AlterConfigsRequest::resources,
-                (permissions, resource) -> ConfigAccess.check(
-                        permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()),
+                ConfigAccess.mayAlter(Resource::resourceType, Resource::resourceName),
                 (request, part) -> new AlterConfigsRequest(part, request.validateOnly()),
                 (a, b) -> new AlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
     }
@@ -35,19 +31,17 @@ public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfig
         if (request.validateOnly()) {
             return List.of();
         }
-        Map<ConfigResource, List<String>> settings = new HashMap<>();
-        request.resources()
-                .forEach(resource -> settings.put(
-                        new ConfigResource(resource.resourceType(), resource.resourceName()),
-                        resource.configs().stream()
-                                .map(config ->
-                                        ConfigAccess.setting(resource.resourceType(), config.name(), config.value()))
-                                .toList()));
+        ConfigAccess.Audit audit = new ConfigAccess.Audit();
+        for (Resource resource : request.resources()) {
+            audit.requested(
+                    resource.resourceType(),
+                    resource.resourceName(),
+                    resource.configs().stream()
+                            .map(config ->
+                                    ConfigAccess.setting(resource.resourceType(), config.name(), config.value())));
+        }
         return response.responses().stream()
-                .map(result -> {
-                    ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
-                    return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
-                })
+                .map(result -> audit.change(result.resourceType(), result.resourceName(), result.errorCode()))
                 .toList();
     }
 

@@ -7,12 +7,18 @@ import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +39,34 @@ final class ConfigAccess {
         return permissions.check(operation, type, resource) ? ErrorCode.NONE : type.denial();
     }
 
-    /** Returns the audit record of altered settings. */
-    static Change change(ConfigResource resource, List<String> settings, short errorCode) {
-        String type =
-                switch (resource.type()) {
-                    case ConfigResource.TOPIC -> "TOPIC";
-                    case ConfigResource.GROUP -> "GROUP";
-                    case ConfigResource.BROKER -> "BROKER";
-                    case ConfigResource.BROKER_LOGGER -> "BROKER_LOGGER";
-                    default -> "UNKNOWN";
-                };
-        return new Change(type, resource.name(), String.join(", ", settings), errorCode);
+    /** Checks ALTER_CONFIGS on a resource of a request, for {@link Access#each}. */
+    static <T> Access.Rule<T> mayAlter(Function<T, Byte> configType, Function<T, String> name) {
+        return (permissions, resource) ->
+                check(permissions, Operation.ALTER_CONFIGS, configType.apply(resource), name.apply(resource));
+    }
+
+    /** Pairs the settings that one request alters with the result for their resource. */
+    static final class Audit {
+        private final Map<ConfigResource, String> settings = new HashMap<>();
+
+        /** Remembers a resource's settings, each in the form of {@link ConfigAccess#setting}. */
+        void requested(byte configType, String name, Stream<String> altered) {
+            settings.put(new ConfigResource(configType, name), altered.collect(Collectors.joining(", ")));
+        }
+
+        /** Returns the audit record of a requested resource. */
+        Change change(byte configType, String name, short errorCode) {
+            String type =
+                    switch (configType) {
+                        case ConfigResource.TOPIC -> "TOPIC";
+                        case ConfigResource.GROUP -> "GROUP";
+                        case ConfigResource.BROKER -> "BROKER";
+                        case ConfigResource.BROKER_LOGGER -> "BROKER_LOGGER";
+                        default -> "UNKNOWN";
+                    };
+            return new Change(
+                    type, name, Objects.requireNonNull(settings.get(new ConfigResource(configType, name))), errorCode);
+        }
     }
 
     /** Returns {@code name=value} for the audit log. Hides the value unless the setting is known and no secret. */

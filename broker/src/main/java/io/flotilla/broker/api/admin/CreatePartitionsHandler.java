@@ -10,6 +10,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
+import io.flotilla.wire.message.CreatePartitionsResponse.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,23 +28,15 @@ public final class CreatePartitionsHandler
                 ApiKey.CREATE_PARTITIONS,
                 leader,
                 (controller, context, request) -> controller.createPartitions(
-                        request,
-                        quotas.mutations(
-                                context.principal(),
-                                context.clientId(),
-                                context.apiVersion() >= FIRST_VERSION_WITH_QUOTA_ERROR)));
+                        request, mutationQuota(quotas, context, FIRST_VERSION_WITH_QUOTA_ERROR)));
         this.newLeaders = newLeaders;
     }
 
     @Override
     public CompletableFuture<CreatePartitionsResponse> handle(RequestContext context, CreatePartitionsRequest request) {
         return super.handle(context, request).thenCompose(response -> {
-            List<String> created = request.validateOnly()
-                    ? List.of()
-                    : response.results().stream()
-                            .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
-                            .map(CreatePartitionsResponse.Topic::name)
-                            .toList();
+            List<String> created =
+                    NewLeaders.created(request.validateOnly(), response.results(), Topic::name, Topic::errorCode);
             return newLeaders.await(context.loop(), created, request.timeoutMs(), response);
         });
     }
@@ -75,7 +68,7 @@ public final class CreatePartitionsHandler
             RequestContext context, CreatePartitionsRequest request, ErrorCode error, String message) {
         return CreatePartitionsResponse.builder()
                 .results(request.topics().stream()
-                        .map(topic -> CreatePartitionsResponse.Topic.builder()
+                        .map(topic -> Topic.builder()
                                 .name(topic.name())
                                 .errorCode(error.code())
                                 .errorMessage(message)

@@ -12,6 +12,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.CreateTopicsResponse.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,23 +30,15 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
                 ApiKey.CREATE_TOPICS,
                 leader,
                 (controller, context, request) -> controller.createTopics(
-                        request,
-                        quotas.mutations(
-                                context.principal(),
-                                context.clientId(),
-                                context.apiVersion() >= FIRST_VERSION_WITH_QUOTA_ERROR)));
+                        request, mutationQuota(quotas, context, FIRST_VERSION_WITH_QUOTA_ERROR)));
         this.newLeaders = newLeaders;
     }
 
     @Override
     public CompletableFuture<CreateTopicsResponse> handle(RequestContext context, CreateTopicsRequest request) {
         return super.handle(context, request).thenCompose(response -> {
-            List<String> created = request.validateOnly()
-                    ? List.of()
-                    : response.topics().stream()
-                            .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
-                            .map(CreateTopicsResponse.Topic::name)
-                            .toList();
+            List<String> created =
+                    NewLeaders.created(request.validateOnly(), response.topics(), Topic::name, Topic::errorCode);
             return newLeaders.await(
                     context.loop(), created, request.timeoutMs(), hideConfigs(context.permissions(), response));
         });
@@ -90,7 +83,7 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
                         .map(topic -> topic.errorCode() != ErrorCode.NONE.code()
                                         || permissions.has(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name())
                                 ? topic
-                                : CreateTopicsResponse.Topic.builder()
+                                : Topic.builder()
                                         .name(topic.name())
                                         .topicId(topic.topicId())
                                         .errorMessage(null)
@@ -104,7 +97,7 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
             RequestContext context, CreateTopicsRequest request, ErrorCode error, String message) {
         return CreateTopicsResponse.builder()
                 .topics(request.topics().stream()
-                        .map(topic -> CreateTopicsResponse.Topic.builder()
+                        .map(topic -> Topic.builder()
                                 .name(topic.name())
                                 .errorCode(error.code())
                                 .errorMessage(message)

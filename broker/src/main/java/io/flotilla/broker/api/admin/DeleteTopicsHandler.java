@@ -23,10 +23,7 @@ public final class DeleteTopicsHandler extends MetadataLeaderHandler<DeleteTopic
                 (controller, context, request) -> controller.deleteTopics(
                         request,
                         context.permissions(),
-                        quotas.mutations(
-                                context.principal(),
-                                context.clientId(),
-                                context.apiVersion() >= FIRST_VERSION_WITH_QUOTA_ERROR)));
+                        mutationQuota(quotas, context, FIRST_VERSION_WITH_QUOTA_ERROR)));
     }
 
     /** Only the controller knows for certain which topic an id names, so it checks. */

@@ -5,16 +5,13 @@ import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest.Resource;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** IncrementalAlterConfigs (KIP-339): sets and takes back single values. Each broker changes its own loggers. */
@@ -59,8 +56,7 @@ public final class IncrementalAlterConfigsHandler
     public Access<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> access() {
         return Access.each(
                 IncrementalAlterConfigsRequest::resources,
-                (permissions, resource) -> ConfigAccess.check(
-                        permissions, Operation.ALTER_CONFIGS, resource.resourceType(), resource.resourceName()),
+                ConfigAccess.mayAlter(Resource::resourceType, Resource::resourceName),
                 (request, part) -> new IncrementalAlterConfigsRequest(part, request.validateOnly()),
                 (a, b) -> new IncrementalAlterConfigsResponse(0, Access.concat(a.responses(), b.responses())));
     }
@@ -70,19 +66,17 @@ public final class IncrementalAlterConfigsHandler
         if (request.validateOnly()) {
             return List.of();
         }
-        Map<ConfigResource, List<String>> settings = new HashMap<>();
-        request.resources()
-                .forEach(resource -> settings.put(
-                        new ConfigResource(resource.resourceType(), resource.resourceName()),
-                        resource.configs().stream()
-                                .map(config -> verb(config.configOperation())
-                                        + ConfigAccess.setting(resource.resourceType(), config.name(), config.value()))
-                                .toList()));
+        ConfigAccess.Audit audit = new ConfigAccess.Audit();
+        for (Resource resource : request.resources()) {
+            audit.requested(
+                    resource.resourceType(),
+                    resource.resourceName(),
+                    resource.configs().stream()
+                            .map(config -> verb(config.configOperation())
+                                    + ConfigAccess.setting(resource.resourceType(), config.name(), config.value())));
+        }
         return response.responses().stream()
-                .map(result -> {
-                    ConfigResource resource = new ConfigResource(result.resourceType(), result.resourceName());
-                    return ConfigAccess.change(resource, settings.get(resource), result.errorCode());
-                })
+                .map(result -> audit.change(result.resourceType(), result.resourceName(), result.errorCode()))
                 .toList();
     }
 

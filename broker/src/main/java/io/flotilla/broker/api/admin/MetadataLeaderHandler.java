@@ -2,6 +2,8 @@ package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.quota.MutationQuota;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
@@ -29,6 +31,11 @@ public abstract class MetadataLeaderHandler<Q extends ApiMessage, R extends ApiM
         this.api = api;
         this.leader = leader;
         this.command = command;
+    }
+
+    /** Returns the sender's partition mutation quota. From {@code firstVersionWithError} on, it refuses an excess instead of only throttling. */
+    static MutationQuota mutationQuota(Quotas quotas, RequestContext context, short firstVersionWithError) {
+        return quotas.mutations(context.principal(), context.clientId(), context.apiVersion() >= firstVersionWithError);
     }
 
     @Override

@@ -6,9 +6,12 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * Holds the answer to the creation of topics or partitions back until this broker knows them and, unless they are many, until
@@ -33,6 +36,15 @@ public final class NewLeaders {
     public NewLeaders(ClusterView cluster, Clock clock) {
         this.cluster = cluster;
         this.clock = clock;
+    }
+
+    /** Names the topics to wait for: those whose result is no error, and none if the request only validated. */
+    static <T> List<String> created(
+            boolean validateOnly, List<T> results, Function<T, String> name, ToIntFunction<T> errorCode) {
+        return results.stream()
+                .filter(result -> !validateOnly && errorCode.applyAsInt(result) == ErrorCode.NONE.code())
+                .map(name)
+                .toList();
     }
 
     /** Completes with the response when there is no more to wait for, or after the timeout all the same. */

@@ -30,15 +30,13 @@ public final class RemoveRaftVoterHandler
             if (response.errorCode() != ErrorCode.NONE.code()) {
                 return CompletableFuture.completedFuture(response);
             }
-            return changes.await(context.loop(), request.voterId(), false, TIMEOUT_MS)
-                    .thenApply(settled -> settled
-                            ? response
-                            : error(
-                                    context,
-                                    request,
-                                    ErrorCode.REQUEST_TIMED_OUT,
-                                    "Broker " + request.voterId()
-                                            + " votes until a majority of the others can be reached"));
+            return changes.await(
+                    context.loop(),
+                    request.voterId(),
+                    false,
+                    TIMEOUT_MS,
+                    response,
+                    (code, message) -> error(context, request, code, message));
         });
     }
 

@@ -4,8 +4,10 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Holds the answer to a change of the metadata group's voters back until the group has carried it out. Thread-safe. */
@@ -22,13 +24,23 @@ public final class VoterChanges {
     }
 
     /**
-     * Completes with true when the broker is a voter, or is none, as wanted and that is settled, or when another broker leads
-     * by now and sees to it; with false after the timeout.
+     * Completes with {@code response} once the group has made the broker a voter or removed its vote, or once another broker leads and
+     * takes the change over. After the timeout, completes with the response that {@code error} builds for REQUEST_TIMED_OUT.
      */
-    CompletableFuture<Boolean> await(EventLoop loop, int broker, boolean isVoter, long timeoutMs) {
+    <R> CompletableFuture<R> await(
+            EventLoop loop,
+            int broker,
+            boolean isVoter,
+            long timeoutMs,
+            R response,
+            BiFunction<ErrorCode, String, R> error) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         look(loop, broker, isVoter, clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs), done);
-        return done;
+        String pending = isVoter
+                ? "has not caught up yet; it will vote when it has"
+                : "votes until a majority of the others can be reached";
+        return done.thenApply(applied ->
+                applied ? response : error.apply(ErrorCode.REQUEST_TIMED_OUT, "Broker " + broker + " " + pending));
     }
 
     private void look(

@@ -1,16 +1,12 @@
 package io.flotilla.broker.api.security;
 
 import io.flotilla.broker.api.admin.MetadataLeader;
-import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.AclChanges;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataCache;
-import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.HostPattern;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -19,31 +15,21 @@ import io.flotilla.wire.message.CreateAclsResponse;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** CreateAcls (30), versions 1 to 3. */
 @NullMarked
-public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsRequest, CreateAclsResponse> {
+public final class CreateAclsHandler extends AclChangeHandler<CreateAclsRequest, CreateAclsResponse> {
     /** The format version from which all brokers match hosts by their bits. */
     private static final int PARSED_HOSTS = 4;
 
     private final MetadataCache metadata;
-    private final boolean enabled;
 
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
     public CreateAclsHandler(MetadataLeader leader, MetadataCache metadata, boolean enabled) {
-        super(ApiKey.CREATE_ACLS, leader, (controller, request) -> controller
-                .acls()
-                .create(request));
+        super(ApiKey.CREATE_ACLS, leader, enabled, AclChanges::create);
         this.metadata = metadata;
-        this.enabled = enabled;
-    }
-
-    @Override
-    public Access<CreateAclsRequest, CreateAclsResponse> access() {
-        return Access.cluster(Operation.ALTER);
     }
 
     /** The metadata leader may be an older broker, which would store any host, so this broker refuses the request itself. */
@@ -53,8 +39,7 @@ public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsReq
     }
 
     @Override
-    public CompletableFuture<CreateAclsResponse> handle(RequestContext context, CreateAclsRequest request) {
-        DescribeAclsHandler.requireAuthorizer(enabled);
+    void validate(CreateAclsRequest request) {
         Optional<HostPattern> tooNew = hostThatOlderBrokersIgnore(request);
         if (tooNew.isPresent()) {
             // The whole request fails: its allowances may be safe only together with its denials.
@@ -64,7 +49,6 @@ public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsReq
                             + ", because older brokers would ignore it. Finish the upgrade of all brokers, or name single addresses in"
                             + " full, such as 10.1.2.3 or 0:0:0:0:0:0:0:1");
         }
-        return super.handle(context, request);
     }
 
     private Optional<HostPattern> hostThatOlderBrokersIgnore(CreateAclsRequest request) {
@@ -88,8 +72,7 @@ public final class CreateAclsHandler extends MetadataLeaderHandler<CreateAclsReq
 
     private static Change change(CreateAclsRequest.Creation creation, short errorCode) {
         try {
-            Acl acl = AclChanges.parse(creation);
-            return new Change(acl.pattern().type().name(), acl.pattern().name(), acl.describe(), errorCode);
+            return change(AclChanges.parse(creation), errorCode);
         } catch (IllegalArgumentException e) {
             return new Change("UNKNOWN", creation.resourceName(), "invalid ACL", errorCode);
         }

@@ -1,11 +1,9 @@
 package io.flotilla.broker.api.security;
 
 import io.flotilla.broker.api.admin.MetadataLeader;
-import io.flotilla.broker.api.admin.MetadataLeaderHandler;
-import io.flotilla.broker.request.Access;
+import io.flotilla.broker.controller.AclChanges;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Acl;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -14,31 +12,14 @@ import io.flotilla.wire.message.DeleteAclsResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /** DeleteAcls (31), versions 1 to 3. */
 @NullMarked
-public final class DeleteAclsHandler extends MetadataLeaderHandler<DeleteAclsRequest, DeleteAclsResponse> {
-    private final boolean enabled;
-
+public final class DeleteAclsHandler extends AclChangeHandler<DeleteAclsRequest, DeleteAclsResponse> {
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
     public DeleteAclsHandler(MetadataLeader leader, boolean enabled) {
-        super(ApiKey.DELETE_ACLS, leader, (controller, request) -> controller
-                .acls()
-                .delete(request));
-        this.enabled = enabled;
-    }
-
-    @Override
-    public Access<DeleteAclsRequest, DeleteAclsResponse> access() {
-        return Access.cluster(Operation.ALTER);
-    }
-
-    @Override
-    public CompletableFuture<DeleteAclsResponse> handle(RequestContext context, DeleteAclsRequest request) {
-        DescribeAclsHandler.requireAuthorizer(enabled);
-        return super.handle(context, request);
+        super(ApiKey.DELETE_ACLS, leader, enabled, AclChanges::delete);
     }
 
     @Override
@@ -58,8 +39,7 @@ public final class DeleteAclsHandler extends MetadataLeaderHandler<DeleteAclsReq
                         match.host(),
                         match.operation(),
                         match.permissionType());
-                changes.add(new Change(
-                        acl.pattern().type().name(), acl.pattern().name(), acl.describe(), match.errorCode()));
+                changes.add(change(acl, match.errorCode()));
             }
         }
         return changes;

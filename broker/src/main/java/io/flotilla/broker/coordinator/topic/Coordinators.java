@@ -1,5 +1,7 @@
 package io.flotilla.broker.coordinator.topic;
 
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.coordinator.BatchTooLargeException;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.LoadingException;
@@ -13,6 +15,7 @@ import io.flotilla.broker.coordinator.TransactionalWrite;
 import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -69,6 +72,33 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         this.leaders = leaders;
         this.liveness = liveness;
         this.createTopic = createTopic;
+    }
+
+    /**
+     * Describes the compacted topic of a kind of coordinator, from the broker properties that shape it. Its creation waits for enough
+     * brokers only if the operator has set the replication factor.
+     *
+     * @param alwaysSynced whether to turn write caching off, whatever the default for topics is
+     */
+    protected static InternalTopic stateTopic(
+            String name,
+            BrokerConfig config,
+            Property<Integer> partitions,
+            Property<Integer> replicationFactor,
+            Property<Integer> segmentBytes,
+            boolean alwaysSynced) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put("cleanup.policy", "compact");
+        settings.put("segment.bytes", String.valueOf(config.get(segmentBytes)));
+        if (alwaysSynced) {
+            settings.put("write.caching", "false");
+        }
+        return new InternalTopic(
+                name,
+                config.get(partitions),
+                config.get(replicationFactor),
+                config.explicit(replicationFactor) != null,
+                settings);
     }
 
     /** Creates the empty machine for one leadership of a partition; see {@link io.flotilla.broker.coordinator.MachineFactory}. */

@@ -16,7 +16,6 @@ import io.flotilla.wire.message.ShareOffsetsRequest;
 import io.flotilla.wire.message.ShareOffsetsResponse;
 import io.flotilla.wire.message.WriteShareStateRequest;
 import io.flotilla.wire.message.WriteShareStateResponse;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
@@ -43,15 +42,13 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
 
     /** Describes {@link #TOPIC} as the broker's configuration asks for it. Acknowledgements are synced whatever the default for topics is. */
     public static InternalTopic topic(BrokerConfig config) {
-        return new InternalTopic(
+        return stateTopic(
                 TOPIC,
-                config.get(ShareCoordinatorProperties.PARTITIONS),
-                config.get(ShareCoordinatorProperties.REPLICATION_FACTOR),
-                config.explicit(ShareCoordinatorProperties.REPLICATION_FACTOR) != null,
-                Map.of(
-                        "cleanup.policy", "compact",
-                        "write.caching", "false",
-                        "segment.bytes", String.valueOf(config.get(ShareCoordinatorProperties.SEGMENT_BYTES))));
+                config,
+                ShareCoordinatorProperties.PARTITIONS,
+                ShareCoordinatorProperties.REPLICATION_FACTOR,
+                ShareCoordinatorProperties.SEGMENT_BYTES,
+                /* alwaysSynced= */ true);
     }
 
     @Override
