@@ -1,10 +1,9 @@
 package io.flotilla.client;
 
-import io.flotilla.client.topics.Offsets;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 
-/** A place in a partition, as users name it. {@link Offsets#at} turns it into offsets. */
+/** A place in a partition, as users name it. {@code Offsets#at} turns it into offsets. */
 @NullMarked
 public sealed interface Position {
     /** The oldest record. */

@@ -1,6 +1,5 @@
 package io.flotilla.broker.config.listeners;
 
-import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.read.Property;
 import java.security.cert.X509Certificate;
 import java.util.Locale;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The properties as one listener sees them: {@code listener.name.NAME.x} wins over {@code x}, and that over the default. As with
- * {@link BrokerConfig#get}, a property without a default is null while it is unset. Immutable.
+ * {@code BrokerConfig#get}, a property without a default is null while it is unset. Immutable.
  */
 @NullMarked
 public final class ListenerSettings {

@@ -7,7 +7,6 @@ import static io.flotilla.broker.config.read.Property.longInteger;
 import static io.flotilla.broker.config.read.Property.oneOf;
 import static io.flotilla.broker.config.read.Property.someOf;
 
-import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.properties.TopicProperty.Synonym;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
@@ -18,7 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Every property of a topic: the one table behind checking, {@link TopicConfig}, DescribeConfigs and the documentation.
+ * Every property of a topic: the one table behind checking, {@code TopicConfig}, DescribeConfigs and the documentation.
  * Names and defaults are Kafka's. A setting that is accepted without effect says so in its meaning.
  */
 public final class TopicProperties {

@@ -1,6 +1,5 @@
 package io.flotilla.broker.config.read;
 
-import io.flotilla.broker.config.listeners.ListenerSettings;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -281,7 +280,7 @@ public final class Property<T> {
             return this;
         }
 
-        /** May also be set as {@code listener.name.NAME.property}; see {@link ListenerSettings}. */
+        /** May also be set as {@code listener.name.NAME.property}; see {@code ListenerSettings}. */
         public Draft<T> perListener() {
             perListener = true;
             return this;

@@ -1,13 +1,12 @@
 package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.MachineRecord;
-import io.flotilla.broker.group.GroupType;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A classic group with members, as it passes to or from another {@link GroupType}.
+ * A classic group with members, as it passes to or from another {@code GroupType}.
  *
  * @param protocol null before the first generation
  */

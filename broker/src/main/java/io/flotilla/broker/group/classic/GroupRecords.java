@@ -1,7 +1,6 @@
 package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.MachineRecord;
-import io.flotilla.broker.group.GroupType;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.wire.message.GroupMetadataKey;
@@ -19,7 +18,7 @@ import java.util.List;
  * read here:
  *
  * <pre>
- * key    type int16 (0 and 1: offset, 2: group; others belong to a {@link GroupType}), the key's fields
+ * key    type int16 (0 and 1: offset, 2: group; others belong to a {@code GroupType}), the key's fields
  * value  version int16, the value's fields; null: the offset or the group is forgotten
  * </pre>
  */
