@@ -23,7 +23,8 @@ public final class LoggedLines implements AutoCloseable {
         this(of.getName());
     }
 
-    private LoggedLines(String name) {
+    /** Begins to take what the logger of this name logs. */
+    public LoggedLines(String name) {
         logger = (Logger) LoggerFactory.getLogger(name);
         before = logger.getLevel();
         logger.setLevel(Level.INFO);

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /** Authentication of clients: the listeners' authenticators, and the cluster's SCRAM users. */
 @NullMarked
 public final class AuthenticationComponent implements Component {
-    private static final Logger LOG = LoggerFactory.getLogger(AuthenticationComponent.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.AuthenticationComponent");
 
     private final BrokerParts parts;
     private final MetadataLeader leader;

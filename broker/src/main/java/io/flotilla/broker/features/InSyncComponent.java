@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class InSyncComponent implements Component {
-    private static final Logger LOG = LoggerFactory.getLogger(InSyncComponent.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.InSyncComponent");
 
     private static final long POLL_MS = 20;
 

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /** Creates the configured first users if this broker leads the metadata of a cluster that has never had a user. Thread-safe. */
 @NullMarked
 final class InitialUsers {
-    private static final Logger LOG = LoggerFactory.getLogger(InitialUsers.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.InitialUsers");
     private static final long POLL_MS = 100;
 
     private final BrokerParts parts;

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /** Saves what a restore needs to the object store, and answers the commands that restore and verify. Idle without a store. */
 @NullMarked
 public final class RestoreComponent implements Component {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoreComponent.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.RestoreComponent");
 
     private final BrokerParts parts;
     private final MetadataLeader controller;

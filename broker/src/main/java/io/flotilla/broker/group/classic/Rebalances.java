@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * do not keep up are dropped so that the others can go on.
  */
 public final class Rebalances {
-    private static final Logger LOG = LoggerFactory.getLogger(Rebalances.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.group.Rebalances");
     /** Room for the header of a batch and the frame of a record around a group's record. */
     public static final int BATCH_OVERHEAD_BYTES = 128;
 

@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
  * that were silent for longest, which have nothing left to repeat.
  */
 public final class ProducerLimit {
-    private static final Logger LOG = LoggerFactory.getLogger(ProducerLimit.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.replica.ProducerLimit");
 
     /** Producers take this part of the heap at most. */
     private static final int HEAP_SHARE = 4;

@@ -13,7 +13,8 @@ import org.slf4j.event.Level;
 public final class ElectionLog {
     static final int MAX_LINES = 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ElectionLog.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.replica.ElectionLog");
 
     /** Lines written at INFO in this burst; at most {@link #MAX_LINES}. */
     private int lines;

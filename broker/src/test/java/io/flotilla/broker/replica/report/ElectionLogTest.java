@@ -9,7 +9,7 @@ class ElectionLogTest {
     @Test
     void tenThousandElectionsAreASummaryAndALaterOneGetsItsLine() {
         ElectionLog elections = new ElectionLog();
-        try (LoggedLines log = new LoggedLines(ElectionLog.class)) {
+        try (LoggedLines log = new LoggedLines("io.flotilla.broker.replica.ElectionLog")) {
             for (int partition = 0; partition < 10_000; partition++) {
                 elections.won("orders-" + partition, 1, 0);
             }

@@ -1,0 +1,64 @@
+package io.flotilla.cli.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.core.joran.spi.JoranException;
+import io.flotilla.broker.env.LogLevels;
+import java.io.ByteArrayInputStream;
+import java.lang.reflect.Field;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Operators name loggers in their files and scripts, so a class that moves keeps its logger's name. */
+class LoggerNamesTest {
+    private static final String BROKER = "io.flotilla.broker.";
+
+    private final LogLevels levels = LogLevels.find().orElseThrow();
+
+    @ParameterizedTest
+    @CsvSource({
+        "AuthenticationComponent, features.AuthenticationComponent",
+        "BoundListeners, features.BoundListeners",
+        "BrokerParts, core.BrokerParts",
+        "ControllerComponent, features.ControllerComponent",
+        "InSyncComponent, features.InSyncComponent",
+        "InitialUsers, features.InitialUsers",
+        "MetadataBirth, core.MetadataBirth",
+        "Readiness, core.Readiness",
+        "RestoreComponent, features.RestoreComponent",
+        "TierComponent, features.TierComponent",
+        "group.Rebalances, group.classic.Rebalances",
+        "replica.ElectionLog, replica.report.ElectionLog",
+        "replica.ProducerLimit, replica.produce.ProducerLimit"
+    })
+    void aLevelUnderTheOldNameTakesEffect(String oldName, String className)
+            throws ReflectiveOperationException, JoranException {
+        String name = BROKER + oldName;
+        Field field = Class.forName(BROKER + className).getDeclaredField("LOG");
+        field.setAccessible(true);
+        Logger logger = (Logger) field.get(null);
+        try {
+            assertThat(levels.all())
+                    .as("the loggers that an admin client may change")
+                    .containsKey(name);
+            levels.set(name, "FATAL");
+            assertThat(logger.isErrorEnabled()).isFalse();
+
+            readLogbackFile("<configuration><logger name='" + name + "' level='TRACE'/></configuration>");
+            assertThat(logger.isTraceEnabled()).isTrue();
+        } finally {
+            levels.set(name, null);
+        }
+    }
+
+    private static void readLogbackFile(String xml) throws JoranException {
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext((LoggerContext) LoggerFactory.getILoggerFactory());
+        configurator.doConfigure(new ByteArrayInputStream(xml.getBytes(UTF_8)));
+    }
+}
