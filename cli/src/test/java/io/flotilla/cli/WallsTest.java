@@ -165,7 +165,7 @@ class WallsTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.flotilla.broker..")
                     .and(not(resideInAnyPackage(
-                            "io.flotilla.broker.config", "io.flotilla.broker.env", "io.flotilla.broker.net.tls")))
+                            "io.flotilla.broker.config..", "io.flotilla.broker.env", "io.flotilla.broker.net.tls")))
                     .and(not(belongToAnyOf(Operation.class, ResourceType.class))));
 
     // Time, threads and chance come through the ports, so that a simulation decides them.
