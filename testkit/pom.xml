@@ -110,6 +110,10 @@
                 <relocation><pattern>com.nimbusds</pattern><shadedPattern>io.flotilla.shaded.com.nimbusds</shadedPattern></relocation>
                 <relocation><pattern>org.pcollections</pattern><shadedPattern>io.flotilla.shaded.org.pcollections</shadedPattern></relocation>
               </relocations>
+              <!-- Several modules may provide components. -->
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              </transformers>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>
@@ -122,7 +126,7 @@
                     <exclude>META-INF/native/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/services/**</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>META-INF/versions/**</exclude>
                   </excludes>
                 </filter>

@@ -1,6 +1,7 @@
 package io.flotilla.broker;
 
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.component.ComponentProvider;
 import io.flotilla.broker.component.Components;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
@@ -17,12 +18,12 @@ import io.flotilla.broker.features.BalanceComponent;
 import io.flotilla.broker.features.ControllerComponent;
 import io.flotilla.broker.features.DescribeComponent;
 import io.flotilla.broker.features.GroupComponent;
-import io.flotilla.broker.features.HttpComponent;
 import io.flotilla.broker.features.InSyncComponent;
 import io.flotilla.broker.features.ListenerComponent;
 import io.flotilla.broker.features.LogDirComponent;
 import io.flotilla.broker.features.MaintenanceComponent;
 import io.flotilla.broker.features.MetricsComponent;
+import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.features.QuotaComponent;
 import io.flotilla.broker.features.RecordsComponent;
 import io.flotilla.broker.features.ReplicaComponent;
@@ -87,7 +88,11 @@ public final class Broker {
     private boolean closing;
 
     private Broker(
-            BrokerConfig config, Environment environment, BrokerParts parts, boolean http, Runnable closeEnvironment) {
+            BrokerConfig config,
+            Environment environment,
+            BrokerParts parts,
+            OptionalComponents optional,
+            Runnable closeEnvironment) {
         this.config = config;
         this.environment = environment;
         this.parts = parts;
@@ -95,7 +100,7 @@ public final class Broker {
         ControllerComponent controller = new ControllerComponent(parts);
         AuthenticationComponent authentication = new AuthenticationComponent(parts, controller.leader());
         this.listener = new ListenerComponent(parts, authentication.authenticators());
-        this.components = new Components(components(controller, authentication, http), loop);
+        this.components = new Components(components(controller, authentication, optional), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
         this.addresses = new PeerAddresses(config, parts.peers(), parts.metadata(), parts.incarnation());
         this.registration = new Registration(
@@ -107,7 +112,7 @@ public final class Broker {
 
     /** Every feature of a broker, in the order of starting. */
     private List<Component> components(
-            ControllerComponent controller, AuthenticationComponent authentication, boolean http) {
+            ControllerComponent controller, AuthenticationComponent authentication, OptionalComponents optional) {
         List<Component> all = new ArrayList<>();
         all.add(parts.authorization());
         all.add(new LogDirComponent(parts));
@@ -133,9 +138,7 @@ public final class Broker {
         all.add(tier);
         all.add(new RestoreComponent(parts, controller.leader(), groups.coordinators(), tier.services()));
         all.add(new MetricsComponent(parts, groups, shareState.offsets()));
-        if (http) {
-            all.add(new HttpComponent(parts));
-        }
+        all.addAll(optional.create(parts));
         all.add(listener);
         return all;
     }
@@ -151,6 +154,7 @@ public final class Broker {
 
     /** Starts a broker as the shorter form does, on another disk. */
     public static Broker start(BrokerConfig config, FileSystem files) throws StartException {
+        OptionalComponents optional = new OptionalComponents(true, ComponentProvider.findAll());
         Metrics metrics = new Metrics();
         RealEnvironment real;
         try {
@@ -158,7 +162,7 @@ public final class Broker {
         } catch (ObjectStoreException e) {
             throw new StartException(e.getMessage(), e);
         }
-        return start(config, real.environment(), metrics, Rules.ALL, true, real::close);
+        return start(config, real.environment(), metrics, Rules.ALL, optional, real::close);
     }
 
     /** @param closeEnvironment called last when the broker stops, and when it cannot start */
@@ -167,7 +171,7 @@ public final class Broker {
             Environment environment,
             Metrics metrics,
             Rules rules,
-            boolean http,
+            OptionalComponents optional,
             Runnable closeEnvironment)
             throws StartException {
         config.warning().ifPresent(LOG::warn);
@@ -175,7 +179,7 @@ public final class Broker {
         Broker broker = null;
         try {
             parts = BrokerParts.open(config, environment, metrics, rules);
-            broker = new Broker(config, environment, parts, http, closeEnvironment);
+            broker = new Broker(config, environment, parts, optional, closeEnvironment);
             broker.components.start();
             broker.join();
             return broker;

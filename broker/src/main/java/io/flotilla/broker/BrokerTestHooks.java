@@ -1,7 +1,9 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.component.ComponentProvider;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.request.ControllerClient;
@@ -14,24 +16,26 @@ public final class BrokerTestHooks {
     private BrokerTestHooks() {}
 
     /**
-     * Starts a broker on the given ports, without its HTTP endpoint. The caller owns the environment.
+     * Starts a broker on the given ports, without its HTTP endpoint and the components of other modules. The caller owns the environment.
      *
      * @param rules {@link Rules#ALL}, unless a test breaks a safety rule on purpose
      * @throws StartException when the broker cannot start
      */
     public static Broker start(BrokerConfig config, Environment environment, Metrics metrics, Rules rules)
             throws StartException {
-        return Broker.start(config, environment, metrics, rules, false, () -> {});
+        return Broker.start(config, environment, metrics, rules, OptionalComponents.NONE, () -> {});
     }
 
     /**
-     * Starts a broker on the given ports, with its HTTP endpoint on a real socket. The caller owns the environment.
+     * Starts a broker on the given ports, with the components of other modules. The caller owns the environment.
      *
+     * @param http whether to serve metrics and health on a real socket
      * @throws StartException when the broker cannot start
      */
-    public static Broker startWithHttp(BrokerConfig config, Environment environment, Metrics metrics)
+    public static Broker startWithModules(BrokerConfig config, Environment environment, Metrics metrics, boolean http)
             throws StartException {
-        return Broker.start(config, environment, metrics, Rules.ALL, true, () -> {});
+        OptionalComponents optional = new OptionalComponents(http, ComponentProvider.findAll());
+        return Broker.start(config, environment, metrics, Rules.ALL, optional, () -> {});
     }
 
     /** Like {@link Broker#stop}, but hands no leadership over. */

@@ -3,6 +3,7 @@ package io.flotilla.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.broker.replica.Replica;
@@ -46,7 +47,8 @@ class HangingSecondDiskTest {
                 "node.id", "1", "listeners", "PLAINTEXT://" + address, "log.dirs", "/one,/two", "num.io.threads", "1"));
         Metrics metrics = new Metrics();
         RealEnvironment real = RealEnvironment.open(config, disks, metrics);
-        Broker broker = Broker.start(config, real.environment(), metrics, Rules.ALL, false, real::close);
+        Broker broker =
+                Broker.start(config, real.environment(), metrics, Rules.ALL, OptionalComponents.NONE, real::close);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address));
                 KafkaProducer<String, String> stuck = producer(address);
                 KafkaProducer<String, String> bystander = producer(address)) {

@@ -3,6 +3,7 @@ package io.flotilla.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.broker.replica.Rules;
@@ -33,7 +34,8 @@ class SlowReadsTest {
                 "node.id", "1", "listeners", "PLAINTEXT://" + address, "log.dirs", "/data", "num.io.threads", "1"));
         Metrics metrics = new Metrics();
         RealEnvironment real = RealEnvironment.open(config, new MemoryFileSystem(), metrics);
-        Broker broker = Broker.start(config, real.environment(), metrics, Rules.ALL, false, real::close);
+        Broker broker =
+                Broker.start(config, real.environment(), metrics, Rules.ALL, OptionalComponents.NONE, real::close);
         CompletableFuture<Void> readBegins = new CompletableFuture<>();
         CompletableFuture<Void> readEnds = new CompletableFuture<>();
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(

@@ -9,7 +9,6 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.RealEnvironment;
-import io.flotilla.broker.replica.Rules;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.util.concurrent.CompletableFuture;
 
@@ -43,9 +42,8 @@ final class BrokerRun {
                 ports.allocator(),
                 ports.objectStore());
         try {
-            broker = config.explicit(BrokerProperties.METRICS_LISTENER) == null
-                    ? BrokerTestHooks.start(config, environment, metrics, Rules.ALL)
-                    : BrokerTestHooks.startWithHttp(config, environment, metrics);
+            boolean http = config.explicit(BrokerProperties.METRICS_LISTENER) != null;
+            broker = BrokerTestHooks.startWithModules(config, environment, metrics, http);
         } catch (StartException | RuntimeException e) {
             real.close();
             throw e;

@@ -9,6 +9,7 @@ import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
 import java.util.Collections;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -439,16 +440,19 @@ public final class BrokerProperties {
                             CONTROLLED_SHUTDOWN,
                             CONTROLLED_SHUTDOWN_TIMEOUT_MS)));
 
-    private static final SortedMap<String, Property<?>> BY_NAME = byName();
-
     private BrokerProperties() {}
 
     /** A heading and the properties under it. */
     public record Section(String title, List<Property<?>> properties) {}
 
-    /** All properties by name, in the order of their names. */
+    /** A holder, so that a module's properties can refer to those above whichever class loads first. */
+    private static final class Table {
+        static final SortedMap<String, Property<?>> BY_NAME = byName();
+    }
+
+    /** All properties, those of each {@link PropertyProvider} included, in the order of their names. */
     public static SortedMap<String, Property<?>> all() {
-        return BY_NAME;
+        return Table.BY_NAME;
     }
 
     private static SortedMap<String, Property<?>> byName() {
@@ -456,6 +460,15 @@ public final class BrokerProperties {
         for (Section section : SECTIONS) {
             for (Property<?> property : section.properties()) {
                 byName.put(property.name(), property);
+            }
+        }
+        for (PropertyProvider module :
+                ServiceLoader.load(PropertyProvider.class, PropertyProvider.class.getClassLoader())) {
+            for (Property<?> property : module.properties()) {
+                if (byName.putIfAbsent(property.name(), property) != null) {
+                    throw new IllegalStateException(module.getClass().getName() + " declares the property " + property
+                            + ", which exists already");
+                }
             }
         }
         return Collections.unmodifiableSortedMap(byName);

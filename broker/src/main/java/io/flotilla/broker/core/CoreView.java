@@ -1,0 +1,72 @@
+package io.flotilla.broker.core;
+
+import io.flotilla.broker.component.BrokerCore;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** The part of {@link BrokerParts} that other modules may use. Thread-safe. */
+@NullMarked
+public final class CoreView implements BrokerCore {
+    private final BrokerParts parts;
+
+    public CoreView(BrokerParts parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public BrokerConfig config() {
+        return parts.config();
+    }
+
+    @Override
+    public Metrics metrics() {
+        return parts.metrics();
+    }
+
+    @Override
+    public Clock clock() {
+        return parts.environment().clock();
+    }
+
+    @Override
+    public Scheduler scheduler() {
+        return parts.environment().scheduler();
+    }
+
+    @Override
+    public MetadataImage image() {
+        return parts.metadata().image();
+    }
+
+    @Override
+    public OptionalInt leader(PartitionId partition) {
+        LeaderTable.Leader leader = parts.leaders().leader(partition);
+        return leader == null ? OptionalInt.empty() : OptionalInt.of(leader.brokerId());
+    }
+
+    @Override
+    public CompletableFuture<ErrorCode> createTopic(CreateTopicsRequest.Topic topic) {
+        return parts.topicCreator()
+                .create(List.of(topic))
+                .thenApply(results -> Objects.requireNonNull(results.get(topic.name())));
+    }
+
+    @Override
+    public <R extends ApiMessage> CompletableFuture<R> call(int brokerId, ApiKey api, ApiMessage request) {
+        return parts.controller().askBroker(brokerId, api, request);
+    }
+}
