@@ -10,6 +10,11 @@
   <artifactId>sim</artifactId>
   <name>Flotilla: sim</name>
 
+  <properties>
+    <!-- Without the archive, the lists of its libraries are not needed either. -->
+    <assembly.skipAssembly>false</assembly.skipAssembly>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId></dependency>
@@ -46,7 +51,55 @@
                 <fileset>
                   <directory>${project.basedir}/../broker/target/flotilla-${project.version}</directory>
                 </fileset>
+                <fileset>
+                  <directory>${project.build.directory}/licenses</directory>
+                </fileset>
               </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The libraries of the distribution and their licences, as their poms state them: a list for people, and one for scanners. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <!-- The last one that runs on Maven 3.8. -->
+        <version>2.7.1</version>
+        <executions>
+          <execution>
+            <id>third-party</id>
+            <phase>prepare-package</phase>
+            <goals><goal>add-third-party</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+              <includedScopes>compile,runtime</includedScopes>
+              <excludedGroups>io[.]flotilla</excludedGroups>
+              <failOnMissing>true</failOnMissing>
+              <skipAddThirdParty>${assembly.skipAssembly}</skipAddThirdParty>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Maven skips this one in offline mode; the archive then lacks bom.cdx.json. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>2.9.3</version>
+        <executions>
+          <execution>
+            <id>bom</id>
+            <phase>package</phase>
+            <goals><goal>makeBom</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+              <outputName>bom.cdx</outputName>
+              <outputFormat>json</outputFormat>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <!-- Some jars have no licence file. The plugin brings the standard texts. -->
+              <includeLicenseText>true</includeLicenseText>
+              <skipAttach>true</skipAttach>
+              <skip>${assembly.skipAssembly}</skip>
             </configuration>
           </execution>
         </executions>

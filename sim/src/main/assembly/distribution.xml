@@ -14,8 +14,33 @@
       <directoryMode>0755</directoryMode>
       <outputFileNameMapping>${artifact.groupId}.${artifact.artifactId}-${artifact.version}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
+    <!-- The licence and notice files of each library, in a folder named like its jar. -->
+    <dependencySet>
+      <outputDirectory>licenses/${artifact.groupId}.${artifact.artifactId}-${artifact.version}</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <excludes><exclude>io.flotilla:*</exclude></excludes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes><include>%regex[(?i).*(licen[cs]e|notice|copying).*]</include></includes>
+        <excludes><exclude>**/*.class</exclude></excludes>
+      </unpackOptions>
+    </dependencySet>
   </dependencySets>
   <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <excludes><exclude>**/target/**</exclude></excludes>
+    </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/bin</directory>
       <outputDirectory>bin</outputDirectory>
@@ -53,6 +78,7 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>.dockerignore</include>
+        <include>CONTRIBUTING.md</include>
         <include>Dockerfile</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
