@@ -12,6 +12,8 @@
 
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>sim</artifactId></dependency>
+    <!-- For the command reference. -->
+    <dependency><groupId>io.flotilla</groupId><artifactId>bench</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>flotilla-testkit</artifactId><classifier>unshaded</classifier><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency>

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
             "",
             "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory, one system at a time,"
                     + " in turns A-B-B-A. Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about 45 minutes on two cores."
+                    + " takes about 45 minutes on two cores. It needs a source checkout."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -61,9 +61,8 @@ public final class BenchCommand implements ExtraCommand {
     @Option(
             names = "--part",
             paramLabel = "NAME",
-            description =
-                    "Which part of the page is made anew; one that is not there yet is added at the end (default: comparison,"
-                            + " or write-caching where flotilla-write-caching is measured).")
+            description = "The part of the page to rewrite; a new part is added at the end (default: comparison,"
+                    + " or write-caching where flotilla-write-caching is measured).")
     private String part;
 
     @Option(

@@ -34,9 +34,9 @@ final class CommonOptions {
             names = "--systems",
             paramLabel = "LIST",
             description =
-                    "Whom to measure, with commas between: flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync,"
+                    "Comma-separated systems to measure: flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync,"
                             + " bare-durable"
-                            + " (default: those to compare are flotilla,kafka, with kafka-fsync and bare-durable in the standard plan; else flotilla alone).")
+                            + " (default: flotilla,kafka for a comparison, plus kafka-fsync and bare-durable in the standard plan; otherwise flotilla).")
     private String systems;
 
     @Option(
@@ -97,7 +97,7 @@ final class CommonOptions {
     @Option(
             names = "--docs",
             paramLabel = "FILE",
-            description = "The page whose parts are made anew; pictures and raw figures go beside it (default:"
+            description = "The page to write the results to; pictures and raw figures go beside it (default:"
                     + " docs/internals/benchmarks.md of the checkout; docs/operate/scaling.md for scale).")
     private Path docs;
 

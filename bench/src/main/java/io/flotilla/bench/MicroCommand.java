@@ -58,8 +58,7 @@ public final class MicroCommand implements Callable<Integer> {
     @Option(
             names = "--jvm",
             paramLabel = "OPTIONS",
-            description =
-                    "Options for the JVM that is measured (default: those that matter of a broker's, ${DEFAULT-VALUE}).")
+            description = "Options for the JVM that is measured (default: ${DEFAULT-VALUE}, as for a broker).")
     private String jvm = "-Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxNewSize=128m";
 
     @Option(

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Run two systems side by side and give them the same load in turns of 3 s, A-B-B-A, from one warm producer.",
             "",
-            "This tells differences of a few percent, which runs one after the other do not on a machine whose speed changes from"
+            "This shows differences of a few percent, even on a machine whose speed changes from"
                     + " minute to minute. The full size is 8 minutes, of which the first third is a warm-up."
         })
 public final class PairCommand implements Callable<Integer> {
@@ -35,9 +35,8 @@ public final class PairCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description =
-                    "Records per second, of what both systems can take; 0: as fast as it goes, which tells their rates"
-                            + " instead of latencies (default: ${DEFAULT-VALUE}).")
+            description = "Records per second; both systems must sustain it. 0 sends at full speed and compares rates"
+                    + " instead of latencies (default: ${DEFAULT-VALUE}).")
     private int rate = 20_000;
 
     @Option(

@@ -36,6 +36,7 @@ import java.nio.file.FileSystemException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -118,6 +119,12 @@ public final class Flotilla implements Runnable {
         return exitCode;
     }
 
+    /** Returns the tree of all commands on the class path, for documenting them. It has no input and discards its output. */
+    public static CommandLine commandTree() {
+        OutputStream nowhere = OutputStream.nullOutputStream();
+        return commandLine(InputStream.nullInputStream(), new Output(nowhere), nowhere);
+    }
+
     /** Builds the tree of all commands. */
     static CommandLine commandLine(InputStream in, Output output, OutputStream err) {
         CommandLine command = new CommandLine(new Flotilla(), new Commands(in, output))
@@ -139,7 +146,10 @@ public final class Flotilla implements Runnable {
                     report(e, failed.getErr());
                     return exitCode(e);
                 });
-        ServiceLoader.load(ExtraCommand.class).forEach(command::addSubcommand);
+        // Sorted, so that the help does not depend on the order of the class path.
+        ServiceLoader.load(ExtraCommand.class).stream()
+                .sorted(Comparator.comparing(provider -> provider.type().getName()))
+                .forEach(provider -> command.addSubcommand(provider.get()));
         command.getCommandSpec()
                 .addOption(CommandLine.Model.OptionSpec.builder("-V", "--version")
                         .versionHelp(true)

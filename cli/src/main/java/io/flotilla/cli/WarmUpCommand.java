@@ -24,13 +24,17 @@ import picocli.CommandLine.Command;
 
 /**
  * {@code flotilla warm-up}: a broker and the usual commands, one after another in this one process, on data that is thrown away.
- * Not for people: {@code bin/flotilla} runs it once and has the JVM write down at its exit which classes that took, so that brokers
+ * {@code bin/flotilla} runs it once and has the JVM write down at its exit which classes that took, so that brokers
  * and commands need not load and check them one by one whenever they start.
  */
 @Command(
         name = "warm-up",
-        hidden = true,
-        description = "Exercise a broker and the usual commands on data that is thrown away.")
+        description = {
+            "Write the class archive that makes brokers and commands start faster.",
+            "",
+            "The first start does this by itself if it may write to the installation. Otherwise run this command once as the"
+                    + " installation's owner. It runs a broker and the usual commands on temporary data."
+        })
 final class WarmUpCommand implements Callable<Integer> {
     private static final String TOPIC = "warm-up";
     private static final int RECORDS = 1000;

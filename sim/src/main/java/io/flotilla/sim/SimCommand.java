@@ -28,18 +28,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sim",
         description = {
-            "Run whole brokers and their clients in virtual time, and let faults happen to them.",
+            "Run whole brokers and their clients in virtual time, and inject faults.",
             "",
-            "Everything follows from the seed: the same seed and options give the same run. Faults come first; then "
-                    + "everything heals, and work must be done again within 60 simulated seconds. What clients saw and "
-                    + "what replicas hold is checked all the time."
+            "The same seed and options give the same run. After the faults, everything heals, and the cluster must "
+                    + "make progress within 60 simulated seconds. The simulator checks clients and replicas throughout."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:all seeds passed",
-            "1:something was found wrong; the output says how to see it again",
-            "2:wrong usage"
-        })
+        exitCodeList = {"0:all seeds passed", "1:a seed failed; the output says how to replay it", "2:wrong usage"})
 public final class SimCommand implements ExtraCommand {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MOST_SHOWN = 5;
@@ -78,7 +73,7 @@ public final class SimCommand implements ExtraCommand {
                     "Simulated minutes during which faults happen; may be a fraction (default: ${DEFAULT-VALUE}).")
     private double minutes = 0.2;
 
-    @Option(names = "--trace", description = "Show what happened, also where nothing was found wrong.")
+    @Option(names = "--trace", description = "Show what happened, even if the seed passes.")
     private boolean trace;
 
     /** The kinds of faults, for the help. */

@@ -48,8 +48,10 @@ public final class ClusterCommand implements Runnable {
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = "The directory of a cluster on this machine (default: data/cluster beside bin/, or"
-                    + " ~/.local/state/flotilla/cluster if that is read-only; --bootstrap where a command has it).")
+            description =
+                    "The directory of a local cluster. Without it, a command that has --bootstrap connects to those"
+                            + " brokers. The other commands use data/cluster in the installation, or"
+                            + " ~/.local/state/flotilla/cluster if the installation is read-only.")
     private Path dir;
 
     @Override

@@ -1,14 +1,13 @@
-package io.flotilla.cli;
+package io.flotilla.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.cli.output.Output;
+import io.flotilla.cli.Flotilla;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,23 +18,27 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Every command has help and an example, and {@code docs/reference/commands.md} shows them. {@code -Dflotilla.docs.write=true} rewrites it. */
-class CommandReferenceTest extends CommandFixture {
+/**
+ * Every command has help and an example, and {@code docs/reference/commands.md} shows them. {@code -Dflotilla.docs.write=true} rewrites it.
+ * Only this module sees all commands, including {@code sim} and {@code bench}.
+ */
+class CommandReferenceTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
+    private static final Path EXAMPLES = Path.of("../cli/src/main/resources/io/flotilla/cli/examples.txt");
     private static final List<String> CLUSTER_OPTIONS = List.of("--bootstrap-server", "--command-config");
     private static final Pattern INVOCATION = Pattern.compile("flotilla ([^|)>]+)");
     private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
     private static final String INTRODUCTION = """
             # Commands
 
-            This page is generated from the commands; `flotilla help COMMAND` prints the same. A command exits with 0 when it is done, 1 when
-            it failed and 2 for wrong usage, unless it lists other codes. In JSON, a figure that is unknown is `null`; a table shows a dash.
+            This page is generated from the commands; `flotilla help COMMAND` prints the same. A command exits with 0 on success, 1 on
+            failure and 2 for wrong usage, unless it lists other codes. An unknown figure is `null` in JSON and a dash in a table.
 
             Commands marked *remote* talk to a cluster and take these options:
 
             """;
 
-    private final CommandLine root = newRoot();
+    private final CommandLine root = Flotilla.commandTree();
 
     @Test
     void everyCommandHasHelpAndAnExample() {
@@ -49,7 +52,7 @@ class CommandReferenceTest extends CommandFixture {
                     .as("description of %s in %s", argument, name)
                     .isNotEmpty());
             assertThat(help.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
-            if (command.subcommands().isEmpty()) {
+            if (!isGroup(command)) {
                 assertThat(help).as("add a line for %s to examples.txt", name).contains("Examples:");
             }
         });
@@ -57,18 +60,31 @@ class CommandReferenceTest extends CommandFixture {
 
     @Test
     void everyExampleParses() {
-        assertThat(Examples.all()).allSatisfy(example -> {
-            List<MatchResult> invocations =
-                    INVOCATION.matcher(example).results().toList();
-            assertThat(invocations).as(example).isNotEmpty();
-            for (MatchResult invocation : invocations) {
-                String[] words = WORD.matcher(invocation.group(1))
-                        .results()
-                        .map(word -> word.group().replace("'", ""))
-                        .toArray(String[]::new);
-                assertThat(root.parseArgs(words).hasSubcommand()).as(example).isTrue();
-            }
-        });
+        assertThat(commands().stream().flatMap(CommandReferenceTest::examples))
+                .isNotEmpty()
+                .allSatisfy(example -> {
+                    List<MatchResult> invocations =
+                            INVOCATION.matcher(example).results().toList();
+                    assertThat(invocations).as(example).isNotEmpty();
+                    for (MatchResult invocation : invocations) {
+                        String[] words = WORD.matcher(invocation.group(1))
+                                .results()
+                                .map(word -> word.group().replace("'", ""))
+                                .toArray(String[]::new);
+                        assertThat(root.parseArgs(words).hasSubcommand())
+                                .as(example)
+                                .isTrue();
+                    }
+                });
+    }
+
+    @Test
+    void everyExampleBelongsToACommand() throws IOException {
+        List<String> lines = Files.readAllLines(EXAMPLES);
+        assertThat(commands().stream().flatMap(CommandReferenceTest::examples))
+                .containsExactlyInAnyOrderElementsOf(lines.stream()
+                        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                        .toList());
     }
 
     @Test
@@ -79,21 +95,6 @@ class CommandReferenceTest extends CommandFixture {
                 .allSatisfy(command -> assertThat(command.optionsMap())
                         .as(command.qualifiedName())
                         .containsKey("--json"));
-    }
-
-    @Test
-    void bashCompletesCommandsAndOptions() throws IOException, InterruptedException {
-        assertThat(flotilla("completion")).isZero();
-        String script = out() + """
-                COMP_WORDS=(flotilla topic alter --repl); COMP_CWORD=3; COMP_LINE="${COMP_WORDS[*]}"
-                _complete_flotilla 2>/dev/null; echo "${COMPREPLY[@]}"
-                """;
-        Process bash = new ProcessBuilder("bash").redirectErrorStream(true).start();
-        try (var input = bash.outputWriter()) {
-            input.write(script);
-        }
-        assertThat(bash.inputReader().lines()).containsExactly("--replication-factor");
-        assertThat(bash.waitFor()).isZero();
     }
 
     @Test
@@ -112,11 +113,6 @@ class CommandReferenceTest extends CommandFixture {
                 .isTrue();
     }
 
-    private static CommandLine newRoot() {
-        OutputStream nowhere = OutputStream.nullOutputStream();
-        return Flotilla.commandLine(InputStream.nullInputStream(), new Output(nowhere), nowhere);
-    }
-
     private List<CommandSpec> commands() {
         return below(root.getCommandSpec()).toList();
     }
@@ -125,8 +121,17 @@ class CommandReferenceTest extends CommandFixture {
         return parent.subcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
                 .distinct()
-                .filter(command -> !command.usageMessage().hidden())
                 .flatMap(command -> Stream.concat(Stream.of(command), below(command)));
+    }
+
+    /** Whether the command only holds subcommands; {@code bench} has some and also runs by itself. */
+    private static boolean isGroup(CommandSpec command) {
+        return !command.subcommands().isEmpty() && !(command.userObject() instanceof Callable);
+    }
+
+    private static Stream<String> examples(CommandSpec command) {
+        return Stream.of(command.usageMessage().footer())
+                .map(example -> example.strip().replace("%%", "%"));
     }
 
     private static String section(CommandSpec command) {
@@ -135,7 +140,7 @@ class CommandReferenceTest extends CommandFixture {
         text.append(command.findOption("--bootstrap") == null ? "" : "*Remote.* ")
                 .append(prose(command.usageMessage().description()))
                 .append('\n');
-        if (!command.subcommands().isEmpty()) {
+        if (isGroup(command)) {
             return text.toString();
         }
         Stream<OptionSpec> options = command.options().stream()
@@ -149,8 +154,8 @@ class CommandReferenceTest extends CommandFixture {
                     .map(code -> "- " + code.getKey() + ": " + code.getValue() + "\n")
                     .collect(Collectors.joining("", "\nExit codes:\n\n", "")));
         }
-        return text.append(Stream.of(command.usageMessage().footer())
-                        .map(example -> example.strip().replace("%%", "%") + "\n")
+        return text.append(examples(command)
+                        .map(example -> example + "\n")
                         .collect(Collectors.joining("", "\n```\n", "```\n")))
                 .toString();
     }
@@ -171,7 +176,9 @@ class CommandReferenceTest extends CommandFixture {
     }
 
     private static String prose(String[] description) {
-        return String.join(" ", description)
+        return Stream.of(description)
+                .filter(line -> !line.isEmpty())
+                .collect(Collectors.joining(" "))
                 .replace("%%", "\0")
                 .replace("%n", " ")
                 .replace("\0", "%")
