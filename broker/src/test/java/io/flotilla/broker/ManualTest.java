@@ -18,6 +18,8 @@ class ManualTest {
     private static final int MAX_WORDS = 4_000;
     private static final Path README = Path.of("..", "README.md");
     private static final Path DOCS = Path.of("..", "docs");
+    private static final Path INDEX = DOCS.resolve("README.md");
+    private static final Path ASSEMBLY = Path.of("../sim/src/main/assembly/distribution.xml");
     private static final List<Path> GENERATED_REFERENCES =
             List.of(DOCS.resolve("reference/configuration.md"), DOCS.resolve("reference/commands.md"));
 
@@ -61,10 +63,36 @@ class ManualTest {
     }
 
     @Test
-    void readmeLinksToEveryPage() throws IOException {
-        List<Path> linked =
-                find(LOCAL_LINK, README).stream().map(README::resolveSibling).toList();
-        assertThat(pages()).filteredOn(page -> !page.equals(README)).isSubsetOf(linked);
+    void readmeLinksToTheIndex() throws IOException {
+        assertThat(linkedFiles(README)).contains(INDEX);
+    }
+
+    @Test
+    void indexLinksToEveryPage() throws IOException {
+        assertThat(pages())
+                .filteredOn(page -> !page.equals(README) && !page.equals(INDEX))
+                .as("pages that %s must link to", INDEX)
+                .isSubsetOf(linkedFiles(INDEX));
+    }
+
+    /** The distribution has the README and the manual, but not the sources. */
+    @ParameterizedTest
+    @MethodSource("pages")
+    void linksStayInsideTheDistribution(Path page) throws IOException {
+        String assembly = Files.readString(ASSEMBLY);
+        for (Path target : linkedFiles(page)) {
+            Path top = target.getName(1);
+            assertThat(assembly.contains("<outputDirectory>" + top + "<") || assembly.contains("<include>" + top + "<"))
+                    .as("%s links to %s, which the distribution must include", page, target)
+                    .isTrue();
+        }
+    }
+
+    private static List<Path> linkedFiles(Path page) throws IOException {
+        return find(LOCAL_LINK, page).stream()
+                .filter(link -> !link.startsWith("#"))
+                .map(link -> page.resolveSibling(link.split("#", 2)[0]).normalize())
+                .toList();
     }
 
     /** Returns the first group of each match outside code blocks. */

@@ -85,8 +85,9 @@ class SupportedApisTest {
                     ApiKey api = ApiKey.of(offered.apiKey()).orElseThrow();
                     // Produce announces versions it then refuses: see ApiKey.lowestAdvertisedVersion.
                     int lowest = Math.max(offered.minVersion(), api.lowestVersion());
-                    out.append("| %s | %d | %d to %d |\n"
-                            .formatted(api.title(), api.number(), lowest, offered.maxVersion()));
+                    String versions =
+                            lowest == offered.maxVersion() ? "" + lowest : lowest + "-" + offered.maxVersion();
+                    out.append("| %s | %d | %s |\n".formatted(api.title(), api.number(), versions));
                 });
         return out.append('\n').toString();
     }
