@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members that come, go, stop, restart and lose their connections, while commits stall and the coordinator moves. Whatever
@@ -35,8 +36,12 @@ class GroupStormTest {
     private final List<CompletableFuture<?>> questions = new ArrayList<>();
     private Random random;
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("flotilla.full") ? 10 : 4);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @MethodSource("seeds")
     void aGroupSurvives(long seed) {
         random = new Random(seed);
         List<Actor> actors = new ArrayList<>();

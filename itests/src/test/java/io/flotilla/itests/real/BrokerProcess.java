@@ -97,9 +97,9 @@ final class BrokerProcess {
                 "-Dio.netty.leakDetection.level=" + LEAK_DETECTION,
                 // Finds the same leaks, with a stack trace per buffer instead of one per access.
                 "-Dio.netty.leakDetection.targetRecords=0",
-                "-Dlogback.configurationFile=logback.xml",
-                "-cp",
-                release.classPath(),
+                "-Dlogback.configurationFile=logback.xml"));
+        words.addAll(release.equals(Release.PRESENT) ? ClassArchive.OPTIONS : List.of("-cp", release.classPath()));
+        words.addAll(List.of(
                 "io.flotilla.broker.cli.Flotilla",
                 "start",
                 home.resolve("server.properties").toString()));

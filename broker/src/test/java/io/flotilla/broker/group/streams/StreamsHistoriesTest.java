@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random histories of joins, departures, lost responses and failovers, and their logs after compaction. */
 class StreamsHistoriesTest {
@@ -28,8 +28,12 @@ class StreamsHistoriesTest {
             .mapToObj(i -> bed.member("member-" + i, "process-" + i % 3))
             .toList();
 
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Boolean.getBoolean("flotilla.full") ? 6 : 2);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void noTaskIsActiveTwiceOrTwiceInAProcessAndCompactionChangesNothing(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         bed.configure("streams.session.timeout.ms", 60_000);
