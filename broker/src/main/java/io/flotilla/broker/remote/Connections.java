@@ -3,22 +3,20 @@ package io.flotilla.broker.remote;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.log.remote.Origin;
 import java.util.ArrayDeque;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Shares the reader threads, and so the connections to the store, among partitions. Neither one partition nor read-ahead may take all,
- * so a partition with many readers, or whose objects hang, delays only itself. Lives on one loop.
+ * Shares the connections to the store among partitions. A partition's only download never waits for a turn, and further ones wait while
+ * the limit is reached. So a partition with many readers, or whose objects hang, cannot stop another. Lives on one loop.
  */
 final class Connections {
-    /** One connection in this many is kept for others. */
-    private static final int RESERVE = 10;
-
     private static final class Share {
-        /** At most the limit, and equal to it while any wait. */
+        /** At least one while any wait. */
         int taken;
 
         final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
@@ -28,14 +26,19 @@ final class Connections {
     private final EventLoop loop;
 
     /** Only partitions that have taken a turn. */
-    private final Map<Origin, Share> shares = new HashMap<>();
+    private final Map<Origin, Share> shares = new LinkedHashMap<>();
 
     /** By all partitions. What exceeds the threads waits in their queue. */
     private int taken;
 
-    Connections(int threads, EventLoop loop) {
-        this.limit = Math.max(1, threads - Math.max(1, threads / RESERVE));
+    Connections(int limit, EventLoop loop) {
+        this.limit = limit;
         this.loop = loop;
+    }
+
+    /** The threads for a limit. Beyond it, each partition whose objects hang holds only one. */
+    static int threadsFor(int limit) {
+        return 2 * limit;
     }
 
     /** Whether read-ahead may take another. */
@@ -52,7 +55,7 @@ final class Connections {
     CompletableFuture<Void> take(Origin partition) {
         Share share = shares.computeIfAbsent(partition, key -> new Share());
         CompletableFuture<Void> turn = new CompletableFuture<>();
-        if (share.taken < limit) {
+        if (mayTake(share)) {
             share.taken++;
             taken++;
             turn.complete(null);
@@ -73,15 +76,26 @@ final class Connections {
 
     void release(Origin partition) {
         Share share = Objects.requireNonNull(shares.get(partition));
-        CompletableFuture<Void> next = share.waiting.poll();
-        if (next != null) {
-            // In a task, so that a queue of downloads that end at once does not recurse.
-            loop.execute(() -> next.complete(null));
-            return;
-        }
         taken--;
-        if (--share.taken == 0) {
+        share.taken--;
+        shares.values().stream()
+                .filter(other -> !other.waiting.isEmpty() && mayTake(other))
+                .min(Comparator.comparingInt(other -> other.taken))
+                .ifPresent(this::grantNext);
+        if (share.taken == 0) {
             shares.remove(partition);
         }
+    }
+
+    private boolean mayTake(Share share) {
+        return share.taken == 0 || hasSpare();
+    }
+
+    private void grantNext(Share share) {
+        share.taken++;
+        taken++;
+        CompletableFuture<Void> next = share.waiting.remove();
+        // In a task, so that a queue of downloads that end at once does not recurse.
+        loop.execute(() -> next.complete(null));
     }
 }

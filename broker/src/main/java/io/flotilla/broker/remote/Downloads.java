@@ -65,7 +65,7 @@ final class Downloads {
         return pending.size();
     }
 
-    /** Whether a download that nobody waits for yet would start at once, and leave a connection to others. On the loop. */
+    /** Whether a download that nobody waits for yet would stay within the shared connections. On the loop. */
     boolean hasSpareConnection() {
         return connections.hasSpare() && pending.size() < MAX_PENDING;
     }

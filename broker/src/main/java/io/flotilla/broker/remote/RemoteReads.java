@@ -50,7 +50,7 @@ public final class RemoteReads {
         this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
         this.buffer = new ChunkBuffer(bufferBytes, loop, environment.clock());
         this.downloads = new Downloads(
-                scheduler.pool("remote-read", threads),
+                scheduler.pool("remote-read", Connections.threadsFor(threads)),
                 new Connections(threads, loop),
                 loop,
                 config.get(RemoteStorageProperties.READ_TIMEOUT_MS),

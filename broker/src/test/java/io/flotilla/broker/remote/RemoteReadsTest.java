@@ -168,9 +168,13 @@ class RemoteReadsTest {
 
     /** Adds a partition of one object with 100 chunks, and returns its first offset. */
     private long addPartition() throws IOException {
+        return addPartition(100);
+    }
+
+    private long addPartition(int chunks) throws IOException {
         long base = endOffset;
         origin = new Origin("cluster", new UUID(1, 2), objects.size());
-        addObject(100, false, BLOCK_BYTES, 64 << 20);
+        addObject(chunks, false, BLOCK_BYTES, 64 << 20);
         return base;
     }
 
@@ -197,11 +201,11 @@ class RemoteReadsTest {
     }
 
     @Test
-    void aFastReaderUsesAllConnectionsButOneAndGetsEachChunkAsItArrives() throws IOException {
+    void aFastReaderUsesAllSharedConnectionsAndGetsEachChunkAsItArrives() throws IOException {
         reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
         long offset = readUntilItWaits(readQuickly(addPartition()));
         for (int chunk = 0; chunk < 20; chunk++, offset++) {
-            assertThat(store.hanging()).isEqualTo(THREADS - 1);
+            assertThat(store.hanging()).isEqualTo(THREADS);
             assertThat(advance(offset)).isEqualTo(offset);
             store.finish(0);
             assertThat(advance(offset)).isEqualTo(offset + 1);
@@ -219,22 +223,50 @@ class RemoteReadsTest {
             advance(reader);
         }
         loop.run();
-        assertThat(store.hanging()).isEqualTo(THREADS - 1);
+        assertThat(store.hanging()).isEqualTo(THREADS);
 
         for (int round = 0; round < 2; round++) {
             advance(other);
             loop.run();
-            store.finish(THREADS - 1);
+            store.finish(THREADS);
         }
         assertThat(advance(other)).isEqualTo(other + 1);
 
         loop.advance(12_000);
-        assertThat(store.hanging()).as("after the timeout").isEqualTo(THREADS - 1);
+        assertThat(store.hanging()).as("after the timeout").isEqualTo(THREADS);
         store.hang(false);
         loop.advance(2_000);
         advance(99);
         loop.run();
         assertThat(advance(99)).isEqualTo(100);
+    }
+
+    @Test
+    void severalPartitionsWhoseDownloadsHangLeaveConnectionsToOthers() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        List<Long> stuck = new ArrayList<>();
+        for (int partition = 0; partition < 4; partition++) {
+            stuck.add(addPartition(12));
+            advance(stuck.get(partition));
+        }
+        long healthy = addPartition(2);
+        loop.run();
+        store.hang(true);
+        for (long base : stuck) {
+            for (long reader = base; reader < base + 12; reader++) {
+                advance(reader);
+            }
+        }
+        loop.run();
+        assertThat(store.freeThreads()).isPositive();
+
+        int hanging = store.hanging();
+        for (int round = 0; round < 2; round++) {
+            advance(healthy);
+            loop.run();
+            store.finish(hanging);
+        }
+        assertThat(advance(healthy)).isEqualTo(healthy + 1);
     }
 
     @Test
@@ -245,7 +277,7 @@ class RemoteReadsTest {
         readQuickly(stopped);
         loop.advance(2_500);
         readUntilItWaits(readQuickly(other));
-        assertThat(store.hanging()).isEqualTo(THREADS - 1);
+        assertThat(store.hanging()).isEqualTo(THREADS);
     }
 
     @Test

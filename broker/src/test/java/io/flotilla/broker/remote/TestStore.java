@@ -1,9 +1,10 @@
 package io.flotilla.broker.remote;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.coordinator.OneLoop;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.ObjectStore;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 
 /** An object store in memory whose reads can fail, hang or return a flipped bit. */
 public final class TestStore implements ObjectStore {
@@ -35,6 +37,7 @@ public final class TestStore implements ObjectStore {
     private final TestLoop loop;
     private final List<Runnable> hanging = new ArrayList<>();
     private boolean hangs;
+    private int poolSize;
 
     public TestStore(TestLoop loop) {
         this.loop = loop;
@@ -50,13 +53,34 @@ public final class TestStore implements ObjectStore {
     public RemoteReads reads(long bufferBytes, Metrics metrics) {
         BrokerConfig config = BrokerConfig.of(
                 Map.of("node.id", "1", "remote.storage.read.buffer.bytes", String.valueOf(bufferBytes)));
-        OneLoop threads = new OneLoop(loop, task -> {
-            if (hangs) {
-                hanging.add(task);
-            } else {
-                loop.execute(task);
+        Scheduler threads = new Scheduler() {
+            @Override
+            public int loops() {
+                return 1;
             }
-        });
+
+            @Override
+            public EventLoop loop(int number) {
+                return loop;
+            }
+
+            @Override
+            public Executor blocking() {
+                return task -> {
+                    if (hangs) {
+                        hanging.add(task);
+                    } else {
+                        loop.execute(task);
+                    }
+                };
+            }
+
+            @Override
+            public Executor pool(String name, int size) {
+                poolSize = size;
+                return blocking();
+            }
+        };
         return RemoteReads.of(
                 config,
                 new Environment(loop, threads, null, null, null, PooledByteBufAllocator.DEFAULT, this),
@@ -75,6 +99,11 @@ public final class TestStore implements ObjectStore {
     /** The number of calls that hang. */
     int hanging() {
         return hanging.size();
+    }
+
+    /** The reader threads that no hanging call holds. */
+    int freeThreads() {
+        return poolSize - hanging.size();
     }
 
     /** Lets one of the calls that hang end; 0 is the oldest. */

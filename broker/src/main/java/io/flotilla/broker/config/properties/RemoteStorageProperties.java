@@ -63,8 +63,8 @@ public final class RemoteStorageProperties {
     public static final Property<Integer> READER_THREADS = Property.integer("remote.log.reader.threads")
             .range(1, 1_000)
             .byDefault("10")
-            .doc("Threads that download from the object store, each on one connection. One partition, and all"
-                    + " read-ahead together, leave a tenth of them to others, and at least one.");
+            .doc("Downloads from the object store that partitions share, each on one connection. As many again are"
+                    + " kept for partitions that have no download running.");
 
     public static final Property<Long> READ_BUFFER_BYTES = Property.longInteger("remote.storage.read.buffer.bytes")
             .range(1 << 10, Long.MAX_VALUE)
