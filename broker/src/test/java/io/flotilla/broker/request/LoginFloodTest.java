@@ -12,6 +12,8 @@ import io.flotilla.broker.metadata.ScramUsers;
 import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.broker.security.authn.Authenticators;
 import io.flotilla.broker.security.authn.LoginEvents;
+import io.flotilla.broker.security.authn.SaslSession;
+import io.flotilla.broker.security.authn.SaslStep;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import java.util.ArrayDeque;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +61,26 @@ class LoginFloodTest extends DispatcherFixture {
 
         bystander.request(produce(5_000), VERSION, 3);
         assertThat(produces.asked).hasSize(1);
+    }
+
+    @Test
+    void aLoginFromAnotherAddressPassesAFlood() {
+        List<CompletableFuture<SaslStep>> flood = IntStream.range(0, 600)
+                .mapToObj(i -> login("127.0.0.2", "guess"))
+                .toList();
+        CompletableFuture<SaslStep> bystander = login("127.0.0.3", "pencil");
+        assertThat(flood).filteredOn(CompletableFuture::isDone).hasSize(600 - 511);
+        assertThat(login("127.0.0.2", "guess").getNow(null)).isInstanceOf(SaslStep.Unavailable.class);
+
+        blocking.remove().run();
+        blocking.remove().run();
+        assertThat(bystander.getNow(null)).isInstanceOf(SaslStep.Success.class);
+    }
+
+    private CompletableFuture<SaslStep> login(String address, String password) {
+        SaslSession session = authenticator.newSession(address);
+        session.begin("PLAIN");
+        return session.evaluate(("\0alice\0" + password).getBytes(UTF_8), Runnable::run);
     }
 
     private TestConnection startLogin(String password) {

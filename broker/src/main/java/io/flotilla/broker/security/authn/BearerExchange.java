@@ -23,18 +23,19 @@ final class BearerExchange implements SaslExchange {
     }
 
     @Override
-    public CompletableFuture<SaslStep> evaluate(byte[] token) {
+    public CompletableFuture<SaslStep> evaluate(byte[] token, String address) {
         Bearer message = SaslMessages.bearer(token);
-        return validate(message)
-                .thenCompose(step ->
-                        step.equals(TokenValidator.UNKNOWN_KEY) ? validateWithNewKeys(message) : completedFuture(step));
+        return validate(message, address)
+                .thenCompose(step -> step.equals(TokenValidator.UNKNOWN_KEY)
+                        ? validateWithNewKeys(message, address)
+                        : completedFuture(step));
     }
 
-    private CompletableFuture<SaslStep> validateWithNewKeys(Bearer message) {
-        return keys.refresh().thenCompose(fetched -> fetched ? validate(message) : completedFuture(NO_KEYS));
+    private CompletableFuture<SaslStep> validateWithNewKeys(Bearer message, String address) {
+        return keys.refresh().thenCompose(fetched -> fetched ? validate(message, address) : completedFuture(NO_KEYS));
     }
 
-    private CompletableFuture<SaslStep> validate(Bearer message) {
-        return workers.submit(() -> validator.validate(message, keys.current()), LoginWorkers.BUSY);
+    private CompletableFuture<SaslStep> validate(Bearer message, String address) {
+        return workers.submit(address, () -> validator.validate(message, keys.current()));
     }
 }

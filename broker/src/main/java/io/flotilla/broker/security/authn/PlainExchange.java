@@ -14,20 +14,20 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Logins with PLAIN (RFC 4616). An unknown user costs as much time as a wrong password. Stateless and thread-safe. */
 final class PlainExchange implements SaslExchange {
-    private final Function<Plain, CompletableFuture<SaslStep>> check;
+    private final BiFunction<Plain, String, CompletableFuture<SaslStep>> check;
 
-    private PlainExchange(Function<Plain, CompletableFuture<SaslStep>> check) {
+    private PlainExchange(BiFunction<Plain, String, CompletableFuture<SaslStep>> check) {
         this.check = check;
     }
 
     /** Checks passwords against a fixed table. */
     static PlainExchange against(Map<String, Secret> passwords) {
-        return new PlainExchange(message -> {
+        return new PlainExchange((message, address) -> {
             Secret expected = passwords.get(message.user());
             // Digests, so that the time does not depend on the length either.
             boolean equal = MessageDigest.isEqual(
@@ -38,16 +38,16 @@ final class PlainExchange implements SaslExchange {
 
     /** Checks passwords against the cluster's SCRAM credentials, which takes a key derivation. */
     static PlainExchange against(Supplier<Optional<ScramUsers>> users, LoginWorkers workers) {
-        return new PlainExchange(message -> users.get()
-                .map(known -> workers.submit(() -> derive(message, known), LoginWorkers.BUSY))
+        return new PlainExchange((message, address) -> users.get()
+                .map(known -> workers.submit(address, () -> derive(message, known)))
                 .orElse(completedFuture(ScramExchange.NOT_LOADED)));
     }
 
     @Override
-    public CompletableFuture<SaslStep> evaluate(byte[] token) {
+    public CompletableFuture<SaslStep> evaluate(byte[] token, String address) {
         Plain message = SaslMessages.plain(token);
         return message.authorizationId().isEmpty() || message.authorizationId().equals(message.user())
-                ? check.apply(message)
+                ? check.apply(message, address)
                 : completedFuture(
                         SaslStep.Failure.of(message.user(), "the authorization id differs from the user name"));
     }

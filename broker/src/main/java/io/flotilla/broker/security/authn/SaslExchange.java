@@ -8,8 +8,9 @@ interface SaslExchange {
     /**
      * Evaluates the client's next token.
      *
+     * @param address the client's IP address
      * @return completes on any thread
      * @throws MalformedTokenException if the token is not a message of this mechanism
      */
-    CompletableFuture<SaslStep> evaluate(byte[] token);
+    CompletableFuture<SaslStep> evaluate(byte[] token, String address);
 }

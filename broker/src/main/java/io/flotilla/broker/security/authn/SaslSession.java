@@ -70,7 +70,7 @@ public final class SaslSession {
         }
         if (user != null && !requested.equals(mechanism)) {
             Failure failure = Failure.of(user, "a re-authentication must keep the mechanism " + mechanism);
-            exchange = token -> CompletableFuture.completedFuture(failure);
+            exchange = (token, from) -> CompletableFuture.completedFuture(failure);
         } else {
             mechanism = requested;
             exchange = offered.get();
@@ -86,7 +86,7 @@ public final class SaslSession {
     public CompletableFuture<SaslStep> evaluate(byte[] token, Executor loop) {
         CompletableFuture<SaslStep> step;
         try {
-            step = Objects.requireNonNull(exchange).evaluate(token);
+            step = Objects.requireNonNull(exchange).evaluate(token, address);
         } catch (MalformedTokenException e) {
             step = CompletableFuture.completedFuture(Failure.of(user, Objects.requireNonNull(e.getMessage())));
         } catch (RuntimeException e) {

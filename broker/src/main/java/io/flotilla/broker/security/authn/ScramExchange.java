@@ -38,7 +38,7 @@ final class ScramExchange implements SaslExchange {
     }
 
     @Override
-    public CompletableFuture<SaslStep> evaluate(byte[] token) {
+    public CompletableFuture<SaslStep> evaluate(byte[] token, String address) {
         ScramFirst opening = first;
         return CompletableFuture.completedFuture(users.get()
                 .map(known -> opening == null

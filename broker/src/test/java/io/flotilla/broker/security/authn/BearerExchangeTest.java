@@ -150,7 +150,7 @@ final class BearerExchangeTest {
     }
 
     private CompletableFuture<SaslStep> begin(String token) {
-        return exchange.evaluate(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8));
+        return exchange.evaluate(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8), "127.0.0.1");
     }
 
     /** The token offers its own key, which must not count. */
