@@ -106,7 +106,10 @@ public final class GroupComponent implements Component {
                 new HeartbeatHandler(groups),
                 new LeaveGroupHandler(groups),
                 consumerProtocol(new ConsumerGroupHeartbeatHandler(
-                        groups, metadata, parts.environment().random())),
+                        groups,
+                        metadata,
+                        parts.environment().random(),
+                        parts.environment().scheduler().blocking())),
                 consumerProtocol(new ConsumerGroupDescribeHandler(groups, metadata)),
                 new OffsetCommitHandler(groups, metadata, this::caughtUp),
                 parts.upToDate(new OffsetFetchHandler(groups, metadata)),

@@ -6,6 +6,7 @@ import io.flotilla.broker.group.consumer.Caller;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -20,6 +21,8 @@ import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,15 +31,20 @@ import org.jspecify.annotations.NullMarked;
 public final class ConsumerGroupHeartbeatHandler
         implements Handler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> {
     private static final int OWN_MEMBER_ID_SINCE = 1;
+    private static final int MAX_QUOTED_LENGTH = 256;
 
     private final GroupCoordinators coordinators;
     private final MetadataCache metadata;
     private final RandomSource random;
+    private final RegexWorkers regexes;
 
-    public ConsumerGroupHeartbeatHandler(GroupCoordinators coordinators, MetadataCache metadata, RandomSource random) {
+    /** Creates the handler. Regular expressions take one thread of {@code blocking}. */
+    public ConsumerGroupHeartbeatHandler(
+            GroupCoordinators coordinators, MetadataCache metadata, RandomSource random, Executor blocking) {
         this.coordinators = coordinators;
         this.metadata = metadata;
         this.random = random;
+        this.regexes = new RegexWorkers(blocking);
     }
 
     @Override
@@ -64,7 +72,32 @@ public final class ConsumerGroupHeartbeatHandler
         Caller caller = new Caller(
                 Objects.requireNonNullElse(context.clientId(), ""),
                 "/" + context.clientAddress(),
-                topic -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+                topic -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic),
+                regexes.client(context.principal().toString(), context.clientAddress()));
+        String regex = Objects.requireNonNullElse(request.subscribedTopicRegex(), "");
+        if (regex.isEmpty() || request.memberEpoch() < 0) {
+            return submit(request, memberId, caller);
+        }
+        return caller.regexes()
+                .check(regex)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusal(regex, failure)))
+                .thenComposeAsync(valid -> submit(request, memberId, caller), context.loop());
+    }
+
+    private static Throwable refusal(String regex, Throwable failure) {
+        if (failure instanceof IllegalArgumentException) {
+            String shown = regex.length() > MAX_QUOTED_LENGTH ? regex.substring(0, MAX_QUOTED_LENGTH) + "..." : regex;
+            return new ApiException(
+                    ErrorCode.INVALID_REGULAR_EXPRESSION,
+                    "SubscribedTopicRegex `" + shown + "` " + failure.getMessage() + ".");
+        }
+        return failure instanceof RejectedExecutionException
+                ? new ApiException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, failure.getMessage())
+                : failure;
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponse> submit(
+            ConsumerGroupHeartbeatRequest request, String memberId, Caller caller) {
         return GroupCalls.reply(
                 coordinators.submit(request.groupId(), machine -> machine.type(ConsumerGroups.class)
                         .heartbeat(request, memberId, caller)),

@@ -2,9 +2,8 @@ package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.regex.ClientRegex;
+import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.broker.request.Access;
-import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
@@ -26,8 +25,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** ListTransactions: the transactional ids that this broker coordinates (KIP-664). v1 filters by duration, v2 by an RE2 pattern. */
@@ -35,11 +36,11 @@ import org.jspecify.annotations.NullMarked;
 public final class ListTransactionsHandler implements Handler<ListTransactionsRequest, ListTransactionsResponse> {
     private final TransactionCoordinators coordinators;
     private final Clock clock;
-    private final Executor matching;
+    private final RegexWorkers regexes;
 
     /** Creates the handler. Patterns are matched on {@code matching}, since a slow one would hold up the coordinators' loops. */
     public ListTransactionsHandler(TransactionCoordinators coordinators, Clock clock, Executor matching) {
-        this.matching = matching;
+        this.regexes = new RegexWorkers(matching);
         this.coordinators = coordinators;
         this.clock = clock;
     }
@@ -52,7 +53,6 @@ public final class ListTransactionsHandler implements Handler<ListTransactionsRe
     @Override
     public CompletableFuture<ListTransactionsResponse> handle(RequestContext context, ListTransactionsRequest request) {
         String pattern = Objects.requireNonNullElse(request.transactionalIdPattern(), "");
-        Predicate<String> ids = idFilter(pattern);
         Set<Long> producers = new HashSet<>(request.producerIdFilters());
         Set<String> states = new LinkedHashSet<>(request.stateFilters());
         long now = clock.millis();
@@ -63,11 +63,28 @@ public final class ListTransactionsHandler implements Handler<ListTransactionsRe
                 && context.permissions().has(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
         return coordinators
                 .readAll(machine -> machine.list(filter))
-                .handleAsync(
-                        (found, failure) -> failure == null
-                                ? response(found, states, ids)
-                                : error(context, request, CoordinatorException.errorOf(failure), ""),
-                        pattern.isEmpty() ? Runnable::run : matching);
+                .thenCompose(found -> matching(context, pattern, found).thenApply(ids -> response(found, states, ids)))
+                .exceptionally(failure -> error(context, request, errorOf(failure), ""));
+    }
+
+    private CompletableFuture<Predicate<String>> matching(
+            RequestContext context, String pattern, List<Map<String, Transaction>> found) {
+        if (pattern.isEmpty()) {
+            return CompletableFuture.completedFuture(id -> true);
+        }
+        Stream<String> ids = found.stream().flatMap(partition -> partition.keySet().stream());
+        return regexes.client(context.principal().toString(), context.clientAddress())
+                .filter(pattern, ids.iterator(), id -> true)
+                .thenApply(matched -> new HashSet<>(matched)::contains);
+    }
+
+    private static ErrorCode errorOf(Throwable failure) {
+        if (failure.getCause() instanceof IllegalArgumentException) {
+            return ErrorCode.INVALID_REGULAR_EXPRESSION;
+        }
+        return failure.getCause() instanceof RejectedExecutionException
+                ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+                : CoordinatorException.errorOf(failure);
     }
 
     @Override
@@ -100,16 +117,5 @@ public final class ListTransactionsHandler implements Handler<ListTransactionsRe
                 .unknownStateFilters(unknown)
                 .transactionStates(listed)
                 .build();
-    }
-
-    private static Predicate<String> idFilter(String pattern) {
-        if (pattern.isEmpty()) {
-            return id -> true;
-        }
-        try {
-            return ClientRegex.compile(pattern)::matches;
-        } catch (IllegalArgumentException e) {
-            throw new ApiException(ErrorCode.INVALID_REGULAR_EXPRESSION, "The pattern " + e.getMessage());
-        }
     }
 }

@@ -53,6 +53,7 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
     /**
      * Lets a member join, stay or leave.
      *
+     * @param request its regular expression, if any, is known to be valid
      * @param memberId the request's, or a new one if the client is too old to choose its own
      */
     public Outcome<ConsumerGroupHeartbeatResponse> heartbeat(

@@ -1,75 +1,86 @@
 package io.flotilla.broker.group.consumer;
 
-import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.group.GroupContext;
 import io.flotilla.broker.group.membership.Change;
 import io.flotilla.broker.group.membership.Roster;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.regex.ClientRegex;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupRegularExpressionValue;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the topics of subscriptions by regular expression up to date. The heartbeat of a subscriber starts the matching, which runs off
  * the event loop and finds only topics that this subscriber may describe.
  */
 final class Expressions {
+    private static final Logger LOG = LoggerFactory.getLogger(Expressions.class);
     private static final int MIN_INTERVAL_MS = 1_000;
-    private static final int MAX_QUOTED_LENGTH = 256;
 
     private final ConsumerGroups groups;
     private final GroupContext context;
     private final int refreshIntervalMs;
     private final Map<Key, Scan> scans = new HashMap<>();
+    private final LogThrottle logThrottle;
+
+    /** The matchings that have not ended. */
+    private final Map<Key, CompletableFuture<?>> searches = new LinkedHashMap<>();
 
     private record Key(String groupId, String regex) {}
 
-    /** The latest matching of an expression. */
-    private record Scan(long imageOffset, long startedAt, boolean running) {}
+    /** The latest finished matching of an expression. */
+    private record Scan(long imageOffset, long startedAt) {}
 
     Expressions(ConsumerGroups groups, GroupContext context, int refreshIntervalMs) {
         this.groups = groups;
         this.context = context;
         this.refreshIntervalMs = refreshIntervalMs;
+        this.logThrottle = new LogThrottle(context.clock());
     }
 
     /** Starts matching the expression if its topics are unknown or may have changed. */
     void refresh(Change<ConsumerState, ConsumerMember, PartitionId> change, String regex, Caller caller) {
         Key key = new Key(change.group().id(), regex);
+        if (searches.containsKey(key)) {
+            return;
+        }
         MetadataImage image = context.metadata().get();
         long now = context.clock().millis();
         Scan last = scans.get(key);
         if (last != null) {
             long dueAfterMs = last.imageOffset == image.offset() ? refreshIntervalMs : MIN_INTERVAL_MS;
-            if (last.running || Math.abs(now - last.startedAt) < dueAfterMs) {
+            if (Math.abs(now - last.startedAt) < dueAfterMs) {
                 return;
             }
         }
-        ClientRegex pattern = compile(regex);
         change.onFinish(() -> {
-            scans.put(key, new Scan(image.offset(), now, true));
-            context.background().execute(() -> {
-                List<String> topics = image.topics().stream()
-                        .map(TopicInfo::name)
-                        .filter(name ->
-                                pattern.matches(name) && caller.mayDescribe().test(name))
-                        .toList();
-                context.timers()
-                        .execute(() ->
-                                matched(key, new ConsumerGroupRegularExpressionValue(topics, image.offset(), now)));
-            });
+            CompletableFuture<List<String>> search = caller.regexes()
+                    .filter(regex, image.topics().stream().map(TopicInfo::name).iterator(), caller.mayDescribe());
+            Scan scan = new Scan(image.offset(), now);
+            searches.put(key, search);
+            var unused = search.whenComplete(
+                    (topics, failure) -> context.timers().execute(() -> ended(key, scan, topics, failure)));
         });
     }
 
     /** Removes the expressions that no member subscribes to any more. */
     void dropUnused(Change<ConsumerState, ConsumerMember, PartitionId> change) {
         Roster<ConsumerState, ConsumerMember, PartitionId> group = change.group();
+        searches.forEach((key, search) -> {
+            if (key.groupId.equals(group.id()) && !isUsed(group, key.regex)) {
+                change.onFinish(() -> search.cancel(false));
+            }
+        });
         for (String regex : group.state().matches().keySet()) {
             if (!isUsed(group, regex)) {
                 change.put(ConsumerFormat.REGEX, regex, null);
@@ -78,12 +89,19 @@ final class Expressions {
         }
     }
 
-    private Outcome<?> matched(Key key, ConsumerGroupRegularExpressionValue result) {
-        if (!groups.contains(key.groupId) || !isUsed(groups.group(key.groupId), key.regex)) {
+    /** After a failure, the next heartbeat starts the matching again. */
+    private Outcome<?> ended(Key key, Scan scan, @Nullable List<String> topics, @Nullable Throwable failure) {
+        searches.remove(key);
+        if (failure != null && !(failure instanceof CancellationException)) {
+            logThrottle.log(
+                    LOG.atWarn(), "group {}: cannot match a regular expression: {}", key.groupId, failure.toString());
+        }
+        if (topics == null || !groups.contains(key.groupId) || !isUsed(groups.group(key.groupId), key.regex)) {
             scans.remove(key);
             return Outcome.read(false);
         }
-        scans.put(key, new Scan(result.version(), result.timestamp(), false));
+        scans.put(key, scan);
+        var result = new ConsumerGroupRegularExpressionValue(topics, scan.imageOffset, scan.startedAt);
         Change<ConsumerState, ConsumerMember, PartitionId> change = groups.open(key.groupId, false);
         if (!ConsumerMember.sorted(result.topics())
                 .equals(change.group().state().matches().get(key.regex))) {
@@ -92,17 +110,6 @@ final class Expressions {
             groups.advance(change);
         }
         return change.finish(true);
-    }
-
-    private static ClientRegex compile(String regex) {
-        try {
-            return ClientRegex.compile(regex);
-        } catch (IllegalArgumentException e) {
-            String shown = regex.length() > MAX_QUOTED_LENGTH ? regex.substring(0, MAX_QUOTED_LENGTH) + "..." : regex;
-            throw new CoordinatorException(
-                    ErrorCode.INVALID_REGULAR_EXPRESSION,
-                    "SubscribedTopicRegex `" + shown + "` " + e.getMessage() + ".");
-        }
     }
 
     private static boolean isUsed(Roster<ConsumerState, ConsumerMember, PartitionId> group, String regex) {

@@ -60,7 +60,7 @@ final class GroupApis {
             case HEARTBEAT -> new HeartbeatHandler(bed.groups);
             case LEAVE_GROUP -> new LeaveGroupHandler(bed.groups);
             case CONSUMER_GROUP_HEARTBEAT ->
-                new ConsumerGroupHeartbeatHandler(bed.groups, bed.metadata, new SystemRandom());
+                new ConsumerGroupHeartbeatHandler(bed.groups, bed.metadata, new SystemRandom(), bed.loop);
             case OFFSET_COMMIT -> new OffsetCommitHandler(bed.groups, bed.metadata, () -> upToDate.get());
             case OFFSET_FETCH ->
                 new UpToDateHandler<>(new OffsetFetchHandler(bed.groups, bed.metadata), () -> upToDate.get());

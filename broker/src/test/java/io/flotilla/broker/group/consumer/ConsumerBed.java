@@ -19,6 +19,7 @@ import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupDescribeResponse;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
@@ -49,6 +50,8 @@ final class ConsumerBed {
     final TopicInfo topic = metadata.addTopic("t", 4);
     /** Work for other threads; {@link #settle} runs it. */
     final Queue<Runnable> background = new ArrayDeque<>();
+
+    private final RegexWorkers regexes = new RegexWorkers(background::add);
 
     private final RandomSource random = new RandomSource() {
         private long ids;
@@ -190,7 +193,7 @@ final class ConsumerBed {
 
         /** Sends a heartbeat without acting on the response. */
         ConsumerGroupHeartbeatResponse send(ConsumerGroupHeartbeatRequest.Builder request) {
-            Caller caller = new Caller("client", "/127.0.0.1", mayDescribe);
+            Caller caller = new Caller("client", "/127.0.0.1", mayDescribe, regexes.client("User:" + id, "127.0.0.1"));
             return submit(machine -> machine.type(ConsumerGroups.class).heartbeat(request.build(), id, caller))
                     .exceptionally(failure -> ConsumerGroupHeartbeatResponse.builder()
                             .errorCode(CoordinatorException.errorOf(failure).code())

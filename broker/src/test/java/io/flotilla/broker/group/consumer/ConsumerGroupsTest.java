@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsumerGroupsTest {
     private final ConsumerBed bed = new ConsumerBed();
@@ -171,12 +169,21 @@ class ConsumerGroupsTest {
         assertThat(a.owned).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"(", "a(?=b)", "((a{100}){100}){100}"})
-    void aBadExpressionCreatesNoGroup(String regex) {
-        a.regex = regex;
-        assertThat(a.beat()).isEqualTo(ErrorCode.INVALID_REGULAR_EXPRESSION);
-        assertThat(bed.list()).isEmpty();
+    @Test
+    void expressionsThatAMemberHasReplacedAreNotMatchedToTheEnd() {
+        for (int i = 0; i < 20; i++) {
+            bed.metadata.addTopic(i + "x".repeat(200), 1);
+        }
+        for (int i = 0; i < 5; i++) {
+            a.regex = "a{1000}".repeat(8) + i;
+            assertThat(a.beat()).isEqualTo(ErrorCode.NONE);
+        }
+        a.regex = "t";
+        a.beat();
+        for (int turn = 0; turn < 6; turn++) {
+            bed.background.remove().run();
+        }
+        assertThat(bed.background).isEmpty();
     }
 
     @Test
