@@ -177,7 +177,7 @@ final class KafkaConnection implements ConnectionHandler {
                 listener,
                 principal,
                 Permissions.ALL,
-                dispatcher.unsent().maxFetchBytes());
+                dispatcher.unsent());
     }
 
     private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {

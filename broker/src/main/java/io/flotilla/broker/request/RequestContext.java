@@ -5,6 +5,7 @@ import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.wire.frame.ApiKey;
+import java.util.function.IntSupplier;
 
 /**
  * Who asks, and how.
@@ -19,7 +20,8 @@ import io.flotilla.wire.frame.ApiKey;
  * @param listener the name of the listener that the client connected to; empty if another broker sent the request
  * @param principal who sent the request; for a forwarded one, the client
  * @param permissions what the principal may do; the dispatcher narrows them before a handler runs
- * @param maxFetchBytes the most bytes of records that the broker has memory for in the response, apart from its first batch
+ * @param maxFetchBytes the most bytes of records that the broker has memory for in the response, apart from its first batch;
+ *     it changes while a fetch waits
  */
 public record RequestContext(
         EventLoop loop,
@@ -32,7 +34,7 @@ public record RequestContext(
         String listener,
         Principal principal,
         Permissions permissions,
-        int maxFetchBytes) {
+        IntSupplier maxFetchBytes) {
 
     /** The context of a request that came through no listener for clients, from an anonymous sender. */
     public RequestContext(
@@ -54,7 +56,7 @@ public record RequestContext(
                 "",
                 Principal.ANONYMOUS,
                 Permissions.ALL,
-                Integer.MAX_VALUE);
+                () -> Integer.MAX_VALUE);
     }
 
     /** Returns this context with another sender. */

@@ -1,6 +1,7 @@
 package io.flotilla.broker.request;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -8,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * never read cannot take the memory that producers and replication need. Thread-safe.
  */
 @NullMarked
-final class UnsentResponses {
+final class UnsentResponses implements IntSupplier {
     /** About one batch, which a fetch returns in any case. */
     static final int SMALL_FETCH_BYTES = 1 << 20;
 
@@ -25,7 +26,8 @@ final class UnsentResponses {
     }
 
     /** The most bytes of records that a fetch may return now. */
-    int maxFetchBytes() {
+    @Override
+    public int getAsInt() {
         return bytes.get() < limit ? Integer.MAX_VALUE : SMALL_FETCH_BYTES;
     }
 }

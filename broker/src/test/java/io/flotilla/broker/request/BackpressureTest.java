@@ -192,7 +192,7 @@ class BackpressureTest extends DispatcherFixture {
 
     private int maxBytesOfAnotherFetch() {
         connect().request(FetchRequest.builder().build(), 12, 1);
-        return fetches.asked(fetches.asked.size() - 1).context().maxFetchBytes();
+        return fetches.asked(fetches.asked.size() - 1).context().maxFetchBytes().getAsInt();
     }
 
     @Test

@@ -9,6 +9,8 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.quota.TestQuotas;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.ApiMessage;
@@ -34,6 +36,7 @@ public final class TestClient {
     private final TestCluster cluster;
     private final TestLoop loop;
     private final long connection = CONNECTIONS.incrementAndGet();
+    private int maxFetchBytes = Integer.MAX_VALUE;
 
     /** A client whose connection shares the loop of the partitions. */
     public TestClient(TestCluster cluster) {
@@ -49,6 +52,11 @@ public final class TestClient {
     /** The id of this client's connection. */
     public long connection() {
         return connection;
+    }
+
+    /** Sets how many bytes of records the broker has memory for in a response, also for fetches that wait. */
+    public void setMaxFetchBytes(int bytes) {
+        maxFetchBytes = bytes;
     }
 
     /** The metadata as all brokers know it. */
@@ -112,7 +120,18 @@ public final class TestClient {
     @SuppressWarnings("unchecked") // a handler's request type is the one its API reads
     private <Q extends ApiMessage, R extends ApiMessage> CompletableFuture<R> handle(
             Handler<Q, R> handler, short version, ByteBuf body) {
-        RequestContext context = new RequestContext(loop, version, "test", "127.0.0.1", connection, 0, false);
+        RequestContext context = new RequestContext(
+                loop,
+                version,
+                "test",
+                "127.0.0.1",
+                connection,
+                0,
+                false,
+                "",
+                Principal.ANONYMOUS,
+                Permissions.ALL,
+                () -> maxFetchBytes);
         Q request = (Q) handler.api().readRequest(body, version);
         return handler.attempt(context, request)
                 .exceptionallyCompose(thrown -> Route.cause(thrown) instanceof ApiException expected

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * One fetch under way: looks what is there; if that is too little, waits until more is committed or time is up, and looks
@@ -32,6 +33,8 @@ final class Fetch {
     private boolean timeUp;
     private boolean waiting;
     private int bytes;
+    /** The limit of the answer, lowered whenever the broker is found short of memory. */
+    private int maxBytes;
 
     /**
      * How much to wait for and to return.
@@ -40,8 +43,9 @@ final class Fetch {
      * @param maxBytes limit of the whole answer, save that one batch may exceed it
      * @param maxWaitMs how long to wait for {@code minBytes}
      * @param readCommitted whether to stop at the last stable offset
+     * @param memory the most bytes that the broker has memory for now
      */
-    record Limits(int minBytes, int maxBytes, int maxWaitMs, boolean readCommitted) {}
+    record Limits(int minBytes, int maxBytes, int maxWaitMs, boolean readCommitted, IntSupplier memory) {}
 
     /**
      * @param wanted what to fetch, in the order it is to be served
@@ -59,6 +63,7 @@ final class Fetch {
         this.partitions = partitions;
         this.nearer = nearer;
         this.limits = limits;
+        this.maxBytes = limits.maxBytes();
         this.deadlineNanos = nowNanos + limits.maxWaitMs() * 1_000_000L;
         this.timeUp = limits.maxWaitMs() <= 0;
         MetadataImage image = partitions.image();
@@ -130,6 +135,7 @@ final class Fetch {
         waiting = false;
         onTheirLoops(FetchPart::stopWaiting);
         bytes = 0;
+        shrink();
         look(0);
     }
 
@@ -147,7 +153,7 @@ final class Fetch {
                 part.confirm(loop).thenRun(() -> look(again));
                 return;
             }
-            int room = limits.maxBytes() - bytes;
+            int room = maxBytes - bytes;
             if (room > 0 && part.hasRecords() || part.mayRedirect(nearer)) {
                 CompletableFuture<ReadResult> read = part.read(nearer, room, bytes == 0);
                 if (!read.isDone()) {
@@ -163,7 +169,12 @@ final class Fetch {
                 read.whenComplete((result, failure) -> bytes += part.take(result, failure));
             }
         }
-        if (timeUp || bytes >= limits.minBytes() || isUrgent()) {
+        if (shrink() && bytes > maxBytes) {
+            // Fetches that wake together have all read before the first response counts against the memory.
+            parts.forEach(FetchPart::reset);
+            bytes = 0;
+            readFrom(0);
+        } else if (timeUp || bytes >= Math.min(limits.minBytes(), maxBytes) || isUrgent()) {
             finish();
         } else {
             // They are read again with what has come: until then nobody is to pay for them with memory.
@@ -172,6 +183,13 @@ final class Fetch {
             Runnable wake = this::wake;
             onTheirLoops(part -> part.await(loop, deadlineNanos, wake));
         }
+    }
+
+    /** Returns whether the limit fell. */
+    private boolean shrink() {
+        int before = maxBytes;
+        maxBytes = Math.min(before, limits.memory().getAsInt());
+        return maxBytes < before;
     }
 
     /** Does something for each partition on its loop: one task for all that are on the same one. */

@@ -73,13 +73,20 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             // One batch is sent in any case, unless the client is over its quota: then it only learns how long to
             // pause.
             int maxBytes = Math.min(
-                    Math.max(1, Math.min(request.maxBytes(), Math.min(fetchMaxBytes, context.maxFetchBytes()))),
+                    Math.max(
+                            1,
+                            Math.min(
+                                    request.maxBytes(),
+                                    Math.min(
+                                            fetchMaxBytes,
+                                            context.maxFetchBytes().getAsInt()))),
                     quotas.fetchBytes(context.principal(), context.clientId()));
             Fetch.Limits limits = new Fetch.Limits(
                     Math.min(request.minBytes(), maxBytes),
                     maxBytes,
                     Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs(),
-                    readCommitted);
+                    readCommitted,
+                    context.maxFetchBytes());
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
             return new Fetch(
                             context.loop(), partitions, context.permissions(), wanted, nearer, limits, clock.nanoTime())

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +37,13 @@ final class ShareFetch {
     private final SharePartitions partitions;
     private final Session session;
     private final Limits limits;
+    private final IntSupplier memory;
     private final List<Part> parts = new ArrayList<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final List<EventLoop.Timer> timers = new ArrayList<>(2);
+
+    /** The limit of the response, lowered whenever the broker is found short of memory. */
+    private int maxBytes;
 
     private long count;
     private int bytes;
@@ -76,6 +81,8 @@ final class ShareFetch {
         this.partitions = requests.partitions();
         this.session = session;
         this.limits = limits;
+        this.memory = context.maxFetchBytes();
+        this.maxBytes = limits.maxBytes();
         for (PartitionId id : session.partitions()) {
             parts.add(new Part(id, requests.find(context, id)));
         }
@@ -106,11 +113,12 @@ final class ShareFetch {
     }
 
     private boolean isFull() {
-        return count >= limits.maxRecords() || bytes >= limits.maxBytes();
+        return count >= limits.maxRecords() || bytes >= maxBytes;
     }
 
     private void askFrom(int from) {
         pausedAt = -1;
+        maxBytes = Math.min(maxBytes, memory.getAsInt());
         for (int i = from; i < parts.size() && !isFull(); i++) {
             Part part = parts.get(i);
             if (part.due && part.replica != null && part.outcome instanceof Acquired.Later) {
@@ -144,8 +152,8 @@ final class ShareFetch {
                 session.member().memberId(),
                 (int) (limits.maxRecords() - count),
                 limits.recordLimit(),
-                timeUp || count > 0 ? 0 : limits.minBytes(),
-                limits.maxBytes() - bytes,
+                timeUp || count > 0 ? 0 : Math.min(limits.minBytes(), maxBytes),
+                maxBytes - bytes,
                 count == 0);
         Runnable watcher = () -> onLoop(() -> wake(part));
         replica.loop()

@@ -125,7 +125,11 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
     private ShareFetch.Limits limits(RequestContext context, ShareFetchRequest request) {
         // A client over its quota gets no records, only the time to pause.
         int maxBytes = Math.min(
-                Math.max(0, Math.min(request.maxBytes(), Math.min(fetchMaxBytes, context.maxFetchBytes()))),
+                Math.max(
+                        0,
+                        Math.min(
+                                request.maxBytes(),
+                                Math.min(fetchMaxBytes, context.maxFetchBytes().getAsInt()))),
                 quotas.fetchBytes(context.principal(), context.clientId()));
         return new ShareFetch.Limits(
                 request.maxRecords(),

@@ -197,7 +197,7 @@ class FetchTest extends FetchFixture {
                 Permissions.ALL,
                 List.of(good, broken),
                 NodeSet.EMPTY,
-                new Fetch.Limits(1, MAX_BYTES, 500, false),
+                new Fetch.Limits(1, MAX_BYTES, 500, false, () -> MAX_BYTES),
                 cluster.loop.nanoTime());
         CompletableFuture<List<FetchResponse.Partition>> answer = fetch.run((short) LATEST);
         assertThat(answer).isNotDone();

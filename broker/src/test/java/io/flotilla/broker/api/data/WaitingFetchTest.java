@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** How long a fetch waits for records, and what ends the wait. */
@@ -136,6 +137,24 @@ class WaitingFetchTest extends FetchFixture {
         assertThat(NoLeaks.inUse()).isLessThan(before + 10_000);
         cluster.loop.advance(500);
         assertThat(records(only(answer))).hasSize(1);
+    }
+
+    /** All of them have read their records before the first response uses up the memory. */
+    @Test
+    void fetchesThatWakeTogetherShrinkOnceTheMemoryForResponsesIsUsedUp() {
+        TestClient consumers = new TestClient(cluster, new TestLoop());
+        FetchRequest request =
+                request(topic(TOPIC, from(0))).minBytes(3_000).maxWaitMs(60_000).build();
+        List<CompletableFuture<FetchResponse>> answers = Stream.generate(() -> consumers
+                        .ask(handler, LATEST, request)
+                        .whenComplete((response, failure) -> consumers.setMaxFetchBytes(1_500)))
+                .limit(4)
+                .toList();
+        for (int i = 0; i < 3; i++) {
+            cluster.produce(leader, Batches.of("x".repeat(1_000)));
+        }
+        consumers.run();
+        assertThat(answers).map(answer -> records(only(answer)).size()).containsExactly(3, 1, 1, 1);
     }
 
     @Test
