@@ -37,6 +37,7 @@ public final class ShareComponent implements Component {
         SharePartitions partitions = new SharePartitions(new ShareServices(
                 store,
                 groupId -> configs.of(parts.metadata().image(), groupId).delivery(),
+                parts.assignments()::refreshed,
                 new DeadLetterProducer(
                         config,
                         parts.metadata(),

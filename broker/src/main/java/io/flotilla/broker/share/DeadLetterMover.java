@@ -30,7 +30,7 @@ final class DeadLetterMover {
     private final Window window;
     private final ShareServices services;
     private final Runnable onFinished;
-    private final Runnable onRefused;
+    private final Runnable onMovable;
 
     /** The letters that were refused alone, with the cause, in the order of their retries. Each holds a lock, which bounds them. */
     private final Map<DeadLetter, String> refused = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ final class DeadLetterMover {
      * Creates an idle mover.
      *
      * @param onFinished runs when records in the window were finished
-     * @param onRefused runs when {@link #move} can go on with other letters
+     * @param onMovable runs when {@link #move} can go on although nothing was finished
      */
     DeadLetterMover(
             String groupId,
@@ -63,13 +63,13 @@ final class DeadLetterMover {
             Window window,
             ShareServices services,
             Runnable onFinished,
-            Runnable onRefused) {
+            Runnable onMovable) {
         this.groupId = groupId;
         this.replica = replica;
         this.window = window;
         this.services = services;
         this.onFinished = onFinished;
-        this.onRefused = onRefused;
+        this.onMovable = onMovable;
     }
 
     /** Starts a write if records wait for one. */
@@ -80,7 +80,7 @@ final class DeadLetterMover {
         }
         Delivery config = services.configs().apply(groupId);
         if (config.deadLetterTopic().isEmpty()) {
-            finish(letters);
+            skipOnceConfirmed(letters);
             return;
         }
         String topic = config.deadLetterTopic().get();
@@ -94,6 +94,23 @@ final class DeadLetterMover {
                     finish(letters.subList(0, count));
                 },
                 cause -> failed(topic, letters, cause));
+    }
+
+    /** Stale metadata may lack a dead-letter topic that was set before these records were rejected. */
+    private void skipOnceConfirmed(List<DeadLetter> letters) {
+        writing = true;
+        Futures.then(
+                services.refreshed().get(),
+                replica.loop(),
+                current -> {
+                    writing = false;
+                    if (services.configs().apply(groupId).deadLetterTopic().isEmpty()) {
+                        finish(letters);
+                    } else {
+                        onMovable.run();
+                    }
+                },
+                cause -> backOff("cannot confirm that it has no dead-letter topic: " + cause.getMessage()));
     }
 
     /** Retries after a failure. */
@@ -150,14 +167,12 @@ final class DeadLetterMover {
     }
 
     private void failed(String topic, List<DeadLetter> letters, Throwable cause) {
-        writing = false;
         services.metrics().deadLetterFailures().increment();
         if (!(cause instanceof LetterRefusedException)) {
-            backingOff = true;
-            failures = Math.min(failures + 1, FAILURES_UNTIL_BLOCKED);
-            lastFailure = warn("cannot write dead letters to " + topic + ": " + cause.getMessage());
+            backOff("cannot write dead letters to " + topic + ": " + cause.getMessage());
             return;
         }
+        writing = false;
         failures = 0;
         DeadLetter last = letters.get(letters.size() - 1);
         if (letters.size() > 1) {
@@ -169,7 +184,14 @@ final class DeadLetterMover {
                     warn("cannot write the dead letter of offset %d to %s: %s"
                             .formatted(last.offset(), topic, cause.getMessage())));
         }
-        onRefused.run();
+        onMovable.run();
+    }
+
+    private void backOff(String problem) {
+        writing = false;
+        backingOff = true;
+        failures = Math.min(failures + 1, FAILURES_UNTIL_BLOCKED);
+        lastFailure = warn(problem);
     }
 
     private String warn(String problem) {

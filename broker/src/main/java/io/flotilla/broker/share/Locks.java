@@ -52,7 +52,7 @@ final class Locks {
             case GAP -> Status.FINISHED;
             case ACCEPT -> counted(metrics.accepted(), span, Status.FINISHED);
             case RELEASE -> counted(metrics.released(), span, retry(span, config));
-            case REJECT -> counted(metrics.rejected(), span, discard(span, State.REJECTED, config));
+            case REJECT -> counted(metrics.rejected(), span, span.status().unlocked(State.REJECTED));
             case RENEW -> counted(metrics.renewed(), span, span.status().renewed(deadline(nowNanos, config)));
         };
     }
@@ -84,11 +84,7 @@ final class Locks {
     private Status retry(Span span, Delivery config) {
         return span.status().deliveries() < config.deliveryLimit()
                 ? span.status().unlocked(State.AVAILABLE)
-                : counted(metrics.exhausted(), span, discard(span, State.EXHAUSTED, config));
-    }
-
-    private static Status discard(Span span, State reason, Delivery config) {
-        return config.deadLetterTopic().isPresent() ? span.status().unlocked(reason) : Status.FINISHED;
+                : counted(metrics.exhausted(), span, span.status().unlocked(State.EXHAUSTED));
     }
 
     private static Status counted(Counter counter, Span span, Status next) {

@@ -199,8 +199,40 @@ final class AcknowledgeTest extends ShareFixture {
         assertThat(blocked()).isEmpty();
     }
 
+    @Test
+    void aLeaderWithStaleMetadataSkipsNoDeadLetter() {
+        config.put("share.delivery.count.limit", "2");
+        unseenConfig.put("errors.deadletterqueue.topic.name", "dlq.topic");
+        metadataUnreachable = true;
+        Member member = holding(2);
+        member.acknowledge(0, 0, REJECT);
+        member.acknowledge(1, 1, RELEASE);
+        assertThat(member.fetch()).containsExactly("1-1#2");
+        member.acknowledge(1, 1, RELEASE);
+        cluster.loop.advance(10_000);
+        assertThat(store.state(KEY).startOffset()).isZero();
+        assertThat(blocked().get(KEY)).endsWith("no metadata leader");
+
+        metadataUnreachable = false;
+        cluster.await(() -> store.state(KEY).startOffset() == 2 && blocked().isEmpty());
+        assertThat(deadLetters).containsExactly(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
+    }
+
     private Map<ShareKey, String> blocked() {
         return broker(leader).partitions().blocked();
+    }
+
+    @Test
+    void aWaitingFetchShrinksOnceTheMemoryForResponsesIsUsedUp() {
+        Member holder = holding(1);
+        produce(1, 1);
+        assertThat(holder.fetch()).containsExactly("1-2#1");
+        Member member = new Member();
+        var waiting = member.send(member.request());
+        member.client.setMaxFetchBytes(1);
+        holder.acknowledge(0, 2, RELEASE);
+        cluster.await(waiting::isDone);
+        assertThat(ranges(waiting)).containsExactly("0-0#2");
     }
 
     @Test

@@ -68,6 +68,10 @@ abstract class ShareFixture {
     final Map<String, String> config = new HashMap<>(Map.of("share.auto.offset.reset", "earliest"));
     final List<DeadLetter> deadLetters = new ArrayList<>();
     final Set<Long> refusedLetters = new HashSet<>();
+    /** Committed settings that the brokers have not applied yet. */
+    final Map<String, String> unseenConfig = new HashMap<>();
+
+    boolean metadataUnreachable;
     boolean deadLettersFail;
     int shareVersion = 1;
     int leader;
@@ -91,6 +95,7 @@ abstract class ShareFixture {
                     store,
                     group -> GroupConfig.of(config, new ConfigLayers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>()))
                             .delivery(),
+                    this::refreshMetadata,
                     (group, source, letters, topic, copy) -> writeDeadLetters(letters),
                     cluster.loop,
                     cluster.loop,
@@ -105,6 +110,14 @@ abstract class ShareFixture {
                     partitions,
                     new ShareSessions(MAX_SESSIONS, partitions::release));
         });
+    }
+
+    private CompletableFuture<Void> refreshMetadata() {
+        if (metadataUnreachable) {
+            return CompletableFuture.failedFuture(new IllegalStateException("no metadata leader"));
+        }
+        config.putAll(unseenConfig);
+        return CompletableFuture.completedFuture(null);
     }
 
     private CompletionStage<Integer> writeDeadLetters(List<DeadLetter> letters) {

@@ -10,11 +10,9 @@ import io.flotilla.sim.workloads.Workload;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -43,9 +41,8 @@ public final class DeadLetterWorkload implements Workload {
     private final RandomGenerator random;
     private final boolean copies;
     private final List<DeadLetterCheck> checks;
-    /** The brokers that have seen the group's configuration. One that has not yet finishes records without letters. */
-    private final Set<Integer> informed = new HashSet<>();
 
+    private boolean configured;
     private boolean open = true;
     private boolean concluded;
 
@@ -81,15 +78,13 @@ public final class DeadLetterWorkload implements Workload {
         client.after(0, this::configureGroup);
     }
 
-    /** Retries until all brokers have the settings, which takes format version 3. */
+    /** Retries until the settings are committed, which takes format version 3. Other brokers may still lack them. */
     private void configureGroup() {
-        cluster.running().stream()
-                .filter(broker -> broker.broker()
-                        .image()
-                        .groupConfigs(ShareWorkload.GROUP)
-                        .containsKey(TOPIC_NAME))
-                .forEach(broker -> informed.add(broker.id()));
-        if (informed.size() == cluster.size()) {
+        configured = cluster.running().stream().anyMatch(broker -> broker.broker()
+                .image()
+                .groupConfigs(ShareWorkload.GROUP)
+                .containsKey(TOPIC_NAME));
+        if (configured) {
             group.start();
             checks.forEach(DeadLetterCheck::start);
             openOrClose();
@@ -139,8 +134,8 @@ public final class DeadLetterWorkload implements Workload {
 
     @Override
     public @Nullable String unfinished() {
-        if (informed.size() < cluster.size()) {
-            return "only the brokers " + informed + " know the share group's dead-letter topic";
+        if (!configured) {
+            return "no broker knows the share group's dead-letter topic";
         }
         return checks.stream()
                 .map(DeadLetterCheck::unfinished)
