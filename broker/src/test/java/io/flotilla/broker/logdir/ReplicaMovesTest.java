@@ -7,16 +7,22 @@ import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestBroker;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.TestTransactions;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.HardState;
+import io.flotilla.log.model.ReadResult;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchResponse.AbortedTransaction;
+import io.flotilla.wire.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,6 +127,68 @@ class ReplicaMovesTest {
         assertThat(directory(mover)).isEqualTo("/data2");
         assertAllHaveAll();
         cluster.stopAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void abortedTransactionsMoveWithTheirReplicaWhileMoreAbort(boolean leader) throws IOException {
+        start(1);
+        int mover = leader ? cluster.awaitLeader() : cluster.awaitLeader() % 3 + 1;
+        List<AbortedTransaction> aborted = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            aborted.add(abort(aborted.size()));
+        }
+        cluster.loop.advance(5_000);
+        List<String> files = abortFiles(mover, "/data");
+        assertThat(files).hasSizeGreaterThan(1);
+
+        cluster.broker(mover).setMoveRate(100_000);
+        ask(mover, "/data2");
+        while (!"/data2".equals(directory(mover))) {
+            assertThat(aborted).hasSizeLessThan(MOST_STEPS);
+            aborted.add(abort(aborted.size()));
+            cluster.loop.advance(100);
+        }
+        assertThat(aborted).as("several segments were written during the move").hasSizeGreaterThan(12 + 8);
+        assertThat(abortFiles(mover, "/data2")).containsAll(files);
+        aborted.add(abort(aborted.size()));
+        assertThat(readAborted(mover)).isEqualTo(aborted);
+        cluster.kill(mover);
+        cluster.start(mover);
+        assertThat(readAborted(mover)).isEqualTo(aborted);
+        cluster.stopAll();
+    }
+
+    private AbortedTransaction abort(long producerId) {
+        TestTransactions transactions = new TestTransactions(cluster);
+        ProduceResult first = transactions.write(producerId, 0, 0, "x".repeat(4_000));
+        ProduceResult marker = transactions.end(new TransactionMarker(producerId, (short) 0, false, 0), 1);
+        assertThat(List.of(first.error(), marker.error())).containsOnly(ErrorCode.NONE);
+        return new AbortedTransaction(producerId, first.baseOffset());
+    }
+
+    private List<String> abortFiles(int broker, String directory) throws IOException {
+        return cluster.broker(broker).files.list(Path.of(directory, LOG)).stream()
+                .filter(name -> name.endsWith(".aborted"))
+                .toList();
+    }
+
+    /** The aborted transactions that a {@code read_committed} consumer of the whole log gets from a broker. */
+    private List<AbortedTransaction> readAborted(int broker) {
+        cluster.awaitLeader();
+        cluster.awaitEqualReplicas();
+        Replica replica = cluster.replica(broker);
+        Set<AbortedTransaction> found = new LinkedHashSet<>();
+        for (long next = 0; next < replica.highWatermark(); ) {
+            CompletableFuture<ReadResult> read = CompletableFuture.completedFuture(next)
+                    .thenComposeAsync(offset -> replica.reads().readStable(offset, 1 << 20, true), cluster.loop);
+            cluster.await(read::isDone);
+            ReadResult.Batches batches = (ReadResult.Batches) read.join();
+            batches.bytes().release();
+            batches.aborted().forEach(each -> found.add(new AbortedTransaction(each.producerId(), each.firstOffset())));
+            next = replica.log().offsetAfter(batches.lastIndex());
+        }
+        return List.copyOf(found);
     }
 
     @Test
