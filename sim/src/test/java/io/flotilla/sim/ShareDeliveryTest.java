@@ -5,6 +5,8 @@ import static io.flotilla.sim.AclCluster.TOPIC;
 import static io.flotilla.sim.AclCluster.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
@@ -31,11 +33,12 @@ class ShareDeliveryTest {
     private final AclCluster cluster = new AclCluster(Map.of("share.coordinator.state.topic.num.partitions", "1"));
     private final UUID topicId = cluster.topic(TOPIC).id();
     private final SimClient client = cluster.client(EVERYTHING, List.of());
+    private int coordinator;
     private int leader;
 
     @BeforeEach
     void startTheGroupAtTheEmptyTopic() {
-        int coordinator = cluster.commit("other", cluster.topic(TOPIC));
+        coordinator = cluster.commit("other", cluster.topic(TOPIC));
         assertThat(errors(cluster.ask(
                         client, coordinator, new ShareGroupHeartbeatRequest(GROUP, "a", 0, null, List.of(TOPIC)))))
                 .isEmpty();
@@ -62,6 +65,24 @@ class ShareDeliveryTest {
                 GROUP, "a", 2, false, List.of(new ShareAcknowledgeRequest.Topic(topicId, List.of(partition))));
         assertThat(errors(cluster.ask(client, leader, request))).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         assertThat(errors(fetch("a", 3))).containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    @Test
+    void withoutADeadLetterTopicTheStartOffsetPassesARejectedRecord() {
+        assertThat(acquired(fetch("a", 1))).hasSize(1);
+        var reject = new ShareAcknowledgeRequest.AcknowledgementBatch(0, 0, List.of((byte) 3));
+        var partition = new ShareAcknowledgeRequest.Partition(0, List.of(reject));
+        var request = new ShareAcknowledgeRequest(
+                GROUP, "a", 2, false, List.of(new ShareAcknowledgeRequest.Topic(topicId, List.of(partition))));
+        assertThat(errors(cluster.ask(client, leader, request))).isEmpty();
+        cluster.calm.run(200);
+
+        var offsets = (DescribeShareGroupOffsetsResponse) cluster.ask(
+                client,
+                coordinator,
+                new DescribeShareGroupOffsetsRequest(List.of(new DescribeShareGroupOffsetsRequest.Group(GROUP, null))));
+        assertThat(offsets.groups().get(0).topics().get(0).partitions().get(0).startOffset())
+                .isEqualTo(1);
     }
 
     @Test
