@@ -5,12 +5,12 @@ import static io.flotilla.sim.AclCluster.TOPIC;
 import static io.flotilla.sim.AclCluster.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
-import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.ShareFetchResponse;

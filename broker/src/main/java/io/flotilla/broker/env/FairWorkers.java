@@ -1,34 +1,31 @@
 package io.flotilla.broker.env;
 
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs work that clients cause on a few threads of a pool. Clients take turns, and when the queue is full, the client with the most tasks
- * loses its newest. Thread-safe.
+ * Runs work that clients cause on a few threads of a pool. Clients take turns, and when the queue is full, the task whose turn is
+ * furthest away is refused. Thread-safe.
  */
 @NullMarked
 public final class FairWorkers {
-    private record Task(Runnable work, Runnable onRefused) {}
+    /** A client's tasks have consecutive rounds. */
+    private record Task(String client, long round, Runnable work, Runnable onRefused) {}
 
     private final Executor pool;
     private final int threads;
     private final int maxWaiting;
 
-    /** By client, in the order of their turns. None is empty. */
-    private final Map<String, Deque<Task>> queues = new LinkedHashMap<>();
-
-    private int waiting;
+    /** By round, then by arrival. A change replaces the list, which is short. */
+    private final AtomicReference<List<Task>> waiting = new AtomicReference<>(List.of());
 
     /** Tasks that wait or run. The smaller of this and {@code threads} is the number that the pool holds. */
-    private int pending;
+    private final AtomicInteger pending = new AtomicInteger();
 
     public FairWorkers(Executor pool, int threads, int maxWaiting) {
         this.pool = pool;
@@ -38,52 +35,49 @@ public final class FairWorkers {
 
     /** Runs either {@code work} on the pool, or {@code onRefused} on the thread of this or a later call. */
     public void execute(String client, Runnable work, Runnable onRefused) {
-        @Nullable Task refused = null;
-        boolean needsThread = false;
-        synchronized (this) {
-            Deque<Task> own = queues.computeIfAbsent(client, key -> new ArrayDeque<>());
-            own.add(new Task(work, onRefused));
-            if (waiting == maxWaiting) {
-                Deque<Task> longest = Collections.max(queues.values(), Comparator.comparingInt(Deque::size));
-                refused = (longest.size() > own.size() ? longest : own).removeLast();
-                queues.values().removeIf(Deque::isEmpty);
-            } else {
-                waiting++;
-                needsThread = ++pending <= threads;
-            }
-        }
-        if (refused != null) {
-            refused.onRefused().run();
-        } else if (needsThread) {
+        List<Task> before;
+        List<Task> after;
+        do {
+            before = Objects.requireNonNull(waiting.get());
+            after = inserted(before, new Task(client, nextRound(before, client), work, onRefused));
+        } while (!waiting.compareAndSet(before, List.copyOf(after.subList(0, Math.min(after.size(), maxWaiting)))));
+        if (after.size() > maxWaiting) {
+            after.get(maxWaiting).onRefused().run();
+        } else if (pending.incrementAndGet() <= threads) {
             pool.execute(this::runOne);
         }
+    }
+
+    /** A client without tasks joins the next round, or clients that keep returning would never let the current one end. */
+    private static long nextRound(List<Task> tasks, String client) {
+        long last = tasks.isEmpty() ? 0 : tasks.get(0).round();
+        for (Task task : tasks) {
+            last = task.client().equals(client) ? task.round() : last;
+        }
+        return last + 1;
+    }
+
+    private static List<Task> inserted(List<Task> tasks, Task task) {
+        int place = tasks.size();
+        while (place > 0 && tasks.get(place - 1).round() > task.round()) {
+            place--;
+        }
+        List<Task> longer = new ArrayList<>(tasks);
+        longer.add(place, task);
+        return longer;
     }
 
     /** Returns the thread after each task, so that other work that waits for the pool goes first. */
     private void runOne() {
         try {
-            takeNext().work().run();
+            waiting.getAndUpdate(tasks -> List.copyOf(tasks.subList(1, tasks.size())))
+                    .get(0)
+                    .work()
+                    .run();
         } finally {
-            if (keepsThread()) {
+            if (pending.decrementAndGet() >= threads) {
                 pool.execute(this::runOne);
             }
         }
-    }
-
-    private synchronized Task takeNext() {
-        Map.Entry<String, Deque<Task>> first = queues.entrySet().iterator().next();
-        String client = first.getKey();
-        Deque<Task> queue = first.getValue();
-        Task task = queue.remove();
-        waiting--;
-        queues.remove(client);
-        if (!queue.isEmpty()) {
-            queues.put(client, queue);
-        }
-        return task;
-    }
-
-    private synchronized boolean keepsThread() {
-        return --pending >= threads;
     }
 }

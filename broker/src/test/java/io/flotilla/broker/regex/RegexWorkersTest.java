@@ -25,7 +25,7 @@ class RegexWorkersTest {
     }
 
     @Test
-    void costlySearchesTakeOneThreadAndDelayAnotherClientByOneTurn() {
+    void costlySearchesTakeOneThreadAndDelayAnotherClientByTwoTurns() {
         List<String> topics = Collections.nCopies(3, LONGEST_TOPIC);
         var costly = Stream.generate(() -> filter("greedy", LARGEST, topics))
                 .limit(4)
@@ -33,8 +33,9 @@ class RegexWorkersTest {
         var modest = filter("modest", "b+", topics);
         assertThat(pool).hasSize(1);
 
-        pool.remove().run();
-        pool.remove().run();
+        for (int turn = 0; turn < 3; turn++) {
+            pool.remove().run();
+        }
         assertThat(modest).isCompletedWithValue(topics);
         assertThat(costly).noneMatch(CompletableFuture::isDone);
 

@@ -72,8 +72,9 @@ class LoginFloodTest extends DispatcherFixture {
         assertThat(flood).filteredOn(CompletableFuture::isDone).hasSize(600 - 511);
         assertThat(login("127.0.0.2", "guess").getNow(null)).isInstanceOf(SaslStep.Unavailable.class);
 
-        blocking.remove().run();
-        blocking.remove().run();
+        for (int turn = 0; turn < 3; turn++) {
+            blocking.remove().run();
+        }
         assertThat(bystander.getNow(null)).isInstanceOf(SaslStep.Success.class);
     }
 
