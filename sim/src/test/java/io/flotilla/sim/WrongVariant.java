@@ -73,7 +73,7 @@ enum WrongVariant {
 
     final Variant variant;
 
-    /** Whether some ten seeds do, so that the full suite can look for it. */
+    /** Whether a few hundred seeds catch it, so that the full suite can look for it. */
     boolean showsSoon() {
         return SHOW_SOON.contains(this);
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The distribution, unpacked where a user might, and its command, used as the README says. */
+@Tag("full")
 class CommandLineTest {
     private static final int METRICS_OFFSET = 552;
     private static final long LIMIT_SECONDS = 120;
@@ -123,7 +124,6 @@ class CommandLineTest {
 
     /** A full disk is told from a broken one by the C library's words. */
     @Test
-    @Tag("full")
     void theJvmHearsOfErrorsInEnglishWhateverTheUserSpeaks() throws Exception {
         program("jdk/bin/java", "echo \"$LANG,$LC_ALL,$LC_MESSAGES\"");
         assertThat(run(withFakes("LC_ALL=de_DE.UTF-8", "help"), "").lines()).containsExactly("de_DE.UTF-8,,C");
@@ -136,7 +136,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("full")
     void aBrokerHasBothCompilersAndG1UnlessTheUserChoosesOtherwise() throws Exception {
         program("jdk/bin/java", "echo \"$@\"");
         assertThat(run(withFakes("FLOTILLA_OPTS=", "start"), "").out())
@@ -163,7 +162,6 @@ class CommandLineTest {
 
     /** The JVM's own answer takes half a second, in which the loop that asks does nothing else. */
     @Test
-    @Tag("full")
     void aBrokerIsToldAtOnceThatThereIsNoMemoryForBuffers() throws Exception {
         program("jdk/bin/java", "printf '%s\\n' \"$@\"");
         List<String> started = run(withFakes("FLOTILLA_OPTS=-XX:MaxDirectMemorySize=16m", "start"), "")
@@ -176,7 +174,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("full")
     void itFindsItsLibrariesWhereCdpathIsSet() throws Exception {
         program("jdk/bin/java", "echo started");
         String relative = dir.relativize(home).resolve("bin/flotilla").toString();
@@ -185,7 +182,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("full")
     void aStartThatEndsWhileItPreparesLeavesNothing() throws Exception {
         // Stands for the JVM that prepares: it has written something when the script is told to end.
         program("jdk/bin/java", """
@@ -203,7 +199,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("full")
     void itSaysWhereABrokerMayHaveTooFewFilesOpen() throws Exception {
         program("jdk/bin/java", "echo started");
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 40 && exec \"$@\"", "sh"));

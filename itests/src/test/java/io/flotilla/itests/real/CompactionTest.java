@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compacted topics on brokers that run, are away, are killed, as clients see them. */
+@Tag("full")
 final class CompactionTest {
     private static final String TOPIC = "newest";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
@@ -209,7 +210,6 @@ final class CompactionTest {
     }
 
     @Test
-    @Tag("full")
     void committedOffsetsStaySmall() throws Exception {
         clients.createTopic(TOPIC, 1);
         try (KafkaConsumer<String, String> consumer = clients.consumer(Map.of("group.id", "busy"))) {

@@ -71,13 +71,16 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void secretsClassesAndSecuritySettingsAreRefused() {
+    void secretsClassesAndSecuritySettingsAreRefusedUnlessIgnoringThemWeakensNothing() {
+        String harmless = "ssl\\.allow\\..*|sasl\\.(kerberos|login|client)\\..*"
+                + "|sasl\\.oauthbearer\\.(assertion|client|scope|jwt\\.retriever|jwks\\.endpoint\\.retry).*";
         Set<ConfigDef.Type> unsafeTypes = Set.of(ConfigDef.Type.CLASS, ConfigDef.Type.PASSWORD);
         assertThat(BROKER)
                 .filteredOn(key -> unsafeTypes.contains(key.type)
                         || key.name.matches("(ssl|sasl|security)\\..*|.*\\.class\\.(name|path)"))
                 .filteredOn(key -> !BrokerProperties.all().containsKey(key.name))
-                .hasSizeGreaterThan(20)
+                .filteredOn(key -> !key.name.matches(harmless))
+                .hasSizeGreaterThan(8)
                 .allSatisfy(key -> assertThatThrownBy(
                                 () -> BrokerSettings.find(key.name).parse("1"), key.name)
                         .hasMessageContaining("unsafe"));

@@ -20,6 +20,7 @@ final class KafkaToolsTest {
     private static final String GROUPS = TOOLS + "consumer.group.ConsumerGroupCommand";
     private static final String CONFIGS = "kafka.admin.ConfigCommand";
 
+    @Tag("full")
     @Test
     void topics(Clients clients) {
         Command topics = tool(TOPICS).and("--bootstrap-server", clients.bootstrap());

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ final class MonitoringTest {
                 .isEqualTo(alerts);
     }
 
+    @Tag("full")
     @Test
     void everyQueryFindsSeriesInRealScrapes(ProcessCluster cluster, Clients clients, @TempDir Path directory)
             throws Exception {

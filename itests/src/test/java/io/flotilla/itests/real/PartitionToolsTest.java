@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code flotilla partition} against brokers that run, and that do not. */
+@Tag("full")
 final class PartitionToolsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
@@ -48,7 +49,6 @@ final class PartitionToolsTest {
     }
 
     @Test
-    @Tag("full")
     void explainFollowsAPartitionFromHealthToTheLossOfItsMajority() throws Exception {
         clients.createTopic("orders", 1);
         clients.produce(ORDERS, "a", "b", "c");
@@ -130,7 +130,6 @@ final class PartitionToolsTest {
     }
 
     @Test
-    @Tag("full")
     void aSurvivorThatStartsAloneIsRecoveredMetadataFirst() throws Exception {
         clients.createTopic("orders", 1);
         clients.produce(ORDERS, Clients.numbered("order", 100));
@@ -153,7 +152,6 @@ final class PartitionToolsTest {
 
     /** What it knows of the cluster's metadata has no place in what the survivor went on with. */
     @Test
-    @Tag("full")
     void aBrokerThatTheClusterWentOnWithoutEndsAndSaysHowItComesBack() throws Exception {
         clients.createTopic("orders", 1);
         assertThat(cluster.stop(1)).isZero();

@@ -18,7 +18,6 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.broker.net.tls.TlsEngines;
 import io.flotilla.client.tls.CertificateAuthority.Identity;
@@ -70,17 +69,15 @@ final class TlsKeysTest {
     static Path directory;
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("allowedKinds")
     void everyKindOfKeyWorksInEveryRole(Kind kind) throws Exception {
-        assumeAllowed(kind);
         assertWorksAsInKafka(with(jks(ROOT.issue(kind)), VERSIONS, kind == Kind.DSA ? "TLSv1.2" : "TLSv1.3"));
     }
 
     @Tag("full")
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("allowedKinds")
     void everyKindOfKeyWorksInTls12AndInPem(Kind kind) throws Exception {
-        assumeAllowed(kind);
         Identity identity = ROOT.issue(kind);
         assertWorksAsInKafka(with(jks(identity), VERSIONS, "TLSv1.2"));
         assertWorks(pem(identity.pem()), "CN=" + kind, "CN=" + kind);
@@ -88,9 +85,8 @@ final class TlsKeysTest {
 
     @Tag("full")
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("allowedKinds")
     void everyKindOfKeyWorksAsAnAuthority(Kind kind) throws Exception {
-        assumeAllowed(kind);
         Authority root = Authority.root(kind, kind.generate());
         String trust = save(directory, trustStore("JKS", root), PASSWORD);
         for (String version : kind == Kind.DSA ? List.of("TLSv1.2") : List.of("TLSv1.2", "TLSv1.3")) {
@@ -101,9 +97,8 @@ final class TlsKeysTest {
 
     /** The listener's own key and authority give no hint of what its clients have. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("allowedKinds")
     void aListenerWithAnRsaKeyKnowsAClientWithAnyKey(Kind kind) throws Exception {
-        assumeAllowed(kind);
         for (String clientAuth : List.of("requested", "required")) {
             SSLEngine server = accepting(broker(jks(LEAF), clientAuth));
             shake(commandLine(jks(ROOT.issue(kind))), server);
@@ -239,11 +234,11 @@ final class TlsKeysTest {
         assertRefused(with(jks(LEAF), KEYS, LEAF.pem()), "PEM text belongs in ssl.keystore.key");
     }
 
-    private static void assumeAllowed(Kind kind) throws Exception {
+    /** A JDK may disable DSA in TLS, for Kafka too. */
+    static Stream<Kind> allowedKinds() throws Exception {
         String[] suites = SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites();
-        assumeTrue(
-                kind != Kind.DSA || Stream.of(suites).anyMatch(suite -> suite.contains("_DSS_")),
-                "this JDK disables DSA in TLS, for Kafka too");
+        boolean allowsDsa = Stream.of(suites).anyMatch(suite -> suite.contains("_DSS_"));
+        return Stream.of(Kind.values()).filter(kind -> kind != Kind.DSA || allowsDsa);
     }
 
     private static void assertRefused(Map<String, String> properties, String reason) {

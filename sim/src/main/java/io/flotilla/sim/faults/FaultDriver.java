@@ -8,6 +8,7 @@ import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimProcess;
 import io.flotilla.sim.world.SimWorld;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -71,6 +72,10 @@ public final class FaultDriver {
                 means.put(fault, mean);
             }
         }
+        if (means.containsKey(Fault.ABSENCE) && random.nextInt(3) == 0) {
+            // Of three brokers, one can leave a partition only while no other loses its data.
+            means.keySet().removeAll(EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.BAD_SECTOR, Fault.DISK_FAILURE));
+        }
         hangsInTheEnd = means.containsKey(Fault.HANGING_DISK) && random.nextInt(4) == 0;
     }
 
@@ -130,7 +135,7 @@ public final class FaultDriver {
             case VOTERS -> admin.changeVoters(fewestVoters());
             case DECOMMISSION -> decommission();
             case MAINTENANCE -> balance.maintain();
-            case ABSENCE -> startAbsence();
+            case ABSENCE -> absences.start(cluster.broker(1 + random.nextInt(cluster.size())), fewestVoters());
         }
     }
 
@@ -142,13 +147,6 @@ public final class FaultDriver {
                 || damagesFiles()
                 || means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
         return loses ? 3 : 2;
-    }
-
-    /** Two replicas are enough as long as only the absent machine can lose what it had. */
-    private void startAbsence() {
-        boolean anyMayLose = hangsInTheEnd || means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
-        int absent = fewestVoters() == 3 ? victim : 1 + random.nextInt(cluster.size());
-        absences.start(cluster.broker(absent), anyMayLose ? 3 : 2);
     }
 
     private void decommission() {
