@@ -28,6 +28,7 @@ class LeaderTransferTest {
     void noBrokerReportsFewerInSyncReplicasBecauseOfATransfer() {
         cluster.start(5);
         create("t", 1, 1, 2, 4);
+        cluster.run(2_000);
         handOver(1, 2);
         cluster.runUntil(() -> {
             for (int broker = 1; broker <= 5; broker++) {
@@ -46,9 +47,24 @@ class LeaderTransferTest {
     void aFollowerThatDoesNotAnswerTheNewLeaderIsReportedForASecondAtMost() {
         cluster.start(5);
         create("t", 1, 1, 2, 4);
+        cluster.run(2_000);
         cluster.broker(4).process().hangDisk();
         handOver(1, 2);
         cluster.run(1_100);
+        assertThat(view(5).leader()).isEqualTo(2);
+        assertThat(view(5).inSync()).containsExactly(1, 2);
+    }
+
+    @Test
+    void transfersInQuickSuccessionDoNotPassOnAFollowerThatNeverAnswers() {
+        cluster.start(5);
+        create("t", 1, 1, 2, 4);
+        cluster.run(2_000);
+        cluster.broker(4).process().hangDisk();
+        for (int leader : List.of(1, 2, 1)) {
+            handOver(leader, 3 - leader);
+            cluster.run(700);
+        }
         assertThat(view(5).leader()).isEqualTo(2);
         assertThat(view(5).inSync()).containsExactly(1, 2);
     }

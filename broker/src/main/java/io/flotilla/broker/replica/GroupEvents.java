@@ -82,6 +82,9 @@ final class GroupEvents implements GroupListener {
         if (role == Role.FOLLOWER && replica.leaderId != RaftCore.NO_NODE && newRole == Role.CANDIDATE) {
             inSyncReport.takingOver(newTerm);
         }
+        if (anotherTerm) {
+            inSyncReport.termBegan();
+        }
         role = newRole;
         replica.term = newTerm;
         replica.leaderId = leader;

@@ -12,6 +12,9 @@ import org.jspecify.annotations.NullMarked;
 final class InSyncReport {
     private static final long INHERIT_MS = 1_000;
 
+    /** A younger term's report may itself be inherited, and a chain of transfers would pass it on for ever. */
+    private static final long MIN_TERM_AGE_NANOS = 2 * INHERIT_MS * 1_000_000;
+
     private final Replica replica;
     private final Shard shard;
 
@@ -20,18 +23,28 @@ final class InSyncReport {
 
     private int inheritingTerm;
 
+    /** When this replica entered its term, or opened. */
+    private long termBeganNanos;
+
     /** As the Raft group last told. Empty unless this replica leads. */
     private NodeSet confirmed = NodeSet.EMPTY;
 
     InSyncReport(Replica replica, Shard shard) {
         this.replica = replica;
         this.shard = shard;
+        this.termBeganNanos = shard.clock().nanoTime();
+    }
+
+    /** This replica has entered another term; call after {@link #takingOver}. */
+    void termBegan() {
+        termBeganNanos = shard.clock().nanoTime();
     }
 
     /** The leader of the term before has asked this replica to take over in this one. */
     void takingOver(int term) {
         inheritingTerm = term;
-        inherited = shard.announcer().reportedInSync(replica.id(), term - 1);
+        boolean isConfirmed = shard.clock().nanoTime() - termBeganNanos >= MIN_TERM_AGE_NANOS;
+        inherited = isConfirmed ? shard.announcer().reportedInSync(replica.id(), term - 1) : NodeSet.EMPTY;
         shard.loop().schedule(() -> expire(term), INHERIT_MS);
     }
 
