@@ -1,0 +1,24 @@
+# Creates or replaces a mirror link. Its address and credentials are broker properties. Since format version 4.
+data ClusterMirrorLinkRecord versions 0 flexible 0+
+  name            string
+  sourceClusterId string
+  topics          string       # a regular expression for whole names
+  groups          string?      # likewise; null copies no group offsets
+  acls            bool
+  bytesPerSecond  int64        # for each broker; -1 for no limit
+  paused          bool
+
+# Deletes a link. Its mirror topics keep their records and their stage. Since format version 4.
+data ClusterMirrorLinkRemovalRecord versions 0 flexible 0+
+  name            string
+
+# Makes a topic a mirror, or changes its stage. For a new topic, it precedes the topic's record in one batch. Since format version 4.
+data ClusterMirrorTopicRecord versions 0 flexible 0+
+  topicId         uuid
+  link            string
+  sourceClusterId string
+  sourceTopicId   uuid         # zero if the source has no topic ids
+  generation      int32        # from 1; rises each time that the topic becomes a mirror
+  stage           int8         # 0 mirroring, 1 draining (promotion waits for the source), 2 opening (leaders open it), 3 promoted
+  partitions      int32        # how many are mirrors; later ones of a promoted topic are ordinary
+  adoptedAt       []int64      # for an existing topic, the offset at which each partition must end; empty for a new one

@@ -1,0 +1,45 @@
+# What one broker knows of mirroring; a full picture takes every broker's answer. Needs DESCRIBE on the cluster.
+api 32081 DescribeMirrors versions 0 flexible 0+
+request
+  link                string? = null   # null: all
+response
+  errorCode           int16
+  errorMessage        string? = null
+  links               []Link           # a deleted link too, while it has mirror topics
+    name              string
+    deleted           bool
+    sourceClusterId   string
+    topicPattern      string
+    groupPattern      string? = null
+    acls              bool
+    bytesPerSecond    int64
+    paused            bool
+    coordinating      bool             # this broker follows the source's topics, groups and ACLs, and fills the next four fields
+    problem           string? = null   # why it cannot, and what to do
+    lastSyncMs        int64 = -1       # when it last did
+    copiedGroups      int32
+    notices           []Notice         # what it does not copy
+      kind            string           # topic, setting, group or acl
+      name            string
+      reason          string
+    topics            []Topic
+      name            string
+      topicId         uuid
+      sourceClusterId string
+      sourceTopicId   uuid
+      stage           int8             # as in ClusterMirrorTopicRecord
+      partitionCount  int32
+      partitions      []Partition      # those that this broker leads
+        partition     int32
+        leaderEpoch   int32
+        state         int8             # 0 starting, 1 copying, 2 paused, 3 source unavailable, 4 stopped, 5 promoted
+        cause         string? = null   # of state 4, one word: diverged, source-recreated, other-cluster, too-far-behind, ...
+        problem       string? = null   # of states 3 and 4: what happened, and what to do
+        startOffset   int64            # where the copy began
+        copiedOffset  int64            # the high watermark here
+        sourceEnd     int64 = -1       # the source's high watermark when last seen
+        sourceSeenMs  int64 = -1       # when that was
+        lagMs         int64 = -1       # 0 when caught up; otherwise about the age of the oldest missing record
+        openTransactions int32
+        skippedOffsets int64           # the source deleted them before they were copied
+        promotedAt    int64 = -1       # the end of the copy, before the abort markers of the promotion
