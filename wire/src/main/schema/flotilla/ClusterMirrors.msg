@@ -7,6 +7,7 @@ data ClusterMirrorLinkRecord versions 0 flexible 0+
   acls            bool
   bytesPerSecond  int64        # for each broker; -1 for no limit
   paused          bool
+  retiredTopics   []string     # promoted topics that were deleted here; the link does not copy them again
 
 # Deletes a link. Its mirror topics keep their records and their stage. Since format version 4.
 data ClusterMirrorLinkRemovalRecord versions 0 flexible 0+

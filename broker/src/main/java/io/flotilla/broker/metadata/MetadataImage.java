@@ -39,6 +39,7 @@ public final class MetadataImage {
     private final Map<UUID, ClusterRestoreRecord> restores;
     private final ScramUsers scramUsers;
     private final QuotaTable quotas;
+    private final Mirrors mirrors;
     private final TreePMap<String, String> clusterConfigs;
     private final TreePMap<Integer, TreePMap<String, String>> brokerConfigs;
     private final TreePMap<String, TreePMap<String, String>> groupConfigs;
@@ -62,6 +63,7 @@ public final class MetadataImage {
         this.remoteDeletions = state.remoteDeletions;
         this.restores = state.restores;
         this.quotas = state.quotas;
+        this.mirrors = state.mirrors;
         this.lastDeletion = state.deletions.isEmpty() ? -1 : state.deletions.lastKey();
         this.scramUsers = state.scramUsers;
         this.clusterConfigs = state.clusterConfigs;
@@ -227,6 +229,11 @@ public final class MetadataImage {
     /** The client quotas; the same object in all images until one of them changes. */
     public QuotaTable quotas() {
         return quotas;
+    }
+
+    /** The mirror links and their topics; the same object in all images until one of them changes. */
+    public Mirrors mirrors() {
+        return mirrors;
     }
 
     /** The users that log in with a password. */

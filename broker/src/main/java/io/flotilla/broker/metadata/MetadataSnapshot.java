@@ -87,6 +87,7 @@ final class MetadataSnapshot {
             addConfigs(ConfigResource.TOPIC, topic.name(), topic.configs());
         }
         state.scramUsers.toRecords().forEach(this::add);
+        state.mirrors.toRecords().forEach(this::add);
         state.restores.values().forEach(this::add);
         state.remoteDeletions.forEach(topicId -> add(new ClusterRemoteDeletionRecord(topicId, false)));
         state.deletions.forEach((offset, topicId) -> add(new ClusterDeletedTopicRecord(topicId), offset));

@@ -12,6 +12,9 @@ import io.flotilla.wire.message.ClusterDeletedTopicRecord;
 import io.flotilla.wire.message.ClusterDisksStateRecord;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.ClusterMirrorLinkRecord;
+import io.flotilla.wire.message.ClusterMirrorLinkRemovalRecord;
+import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
@@ -82,6 +85,9 @@ public final class MetadataState {
 
     /** The topics that were restored from the object store, by id. Since format version 3. */
     TreePMap<UUID, ClusterRestoreRecord> restores = TreePMap.empty();
+
+    /** Since format version 4. */
+    public Mirrors mirrors = Mirrors.NONE;
 
     public QuotaTable quotas = QuotaTable.EMPTY;
 
@@ -160,6 +166,12 @@ public final class MetadataState {
             scramUsers = scramUsers.with(key);
         } else if (message instanceof ClusterFeaturesRecord levels) {
             features = FeatureLevels.of(levels);
+        } else if (message instanceof ClusterMirrorLinkRecord link) {
+            mirrors = mirrors.with(MirrorLink.of(link));
+        } else if (message instanceof ClusterMirrorLinkRemovalRecord removal) {
+            mirrors = mirrors.withoutLink(removal.name());
+        } else if (message instanceof ClusterMirrorTopicRecord topic) {
+            mirrors = mirrors.with(MirrorTopic.of(topic));
         }
         offset = record.offset();
     }
@@ -245,6 +257,7 @@ public final class MetadataState {
         replicaCounts.remove(topic.replicas());
         balance = balance.withoutTopic(topic.id());
         restores = restores.minus(topic.id());
+        mirrors = mirrors.withoutTopic(topic);
         rememberDeletion(topic.id(), at);
     }
 

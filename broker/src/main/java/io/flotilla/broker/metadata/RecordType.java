@@ -11,6 +11,9 @@ import io.flotilla.wire.message.ClusterDeletedTopicRecord;
 import io.flotilla.wire.message.ClusterDisksStateRecord;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.ClusterMirrorLinkRecord;
+import io.flotilla.wire.message.ClusterMirrorLinkRemovalRecord;
+import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
@@ -108,6 +111,18 @@ public enum RecordType {
             ClusterRemoteDeletionRecord.HIGHEST_VERSION,
             ClusterRemoteDeletionRecord::read),
     RESTORE(61, ClusterRestoreRecord.class, ClusterRestoreRecord.HIGHEST_VERSION, ClusterRestoreRecord::read),
+    MIRROR_LINK(
+            70, ClusterMirrorLinkRecord.class, ClusterMirrorLinkRecord.HIGHEST_VERSION, ClusterMirrorLinkRecord::read),
+    MIRROR_LINK_REMOVAL(
+            71,
+            ClusterMirrorLinkRemovalRecord.class,
+            ClusterMirrorLinkRemovalRecord.HIGHEST_VERSION,
+            ClusterMirrorLinkRemovalRecord::read),
+    MIRROR_TOPIC(
+            72,
+            ClusterMirrorTopicRecord.class,
+            ClusterMirrorTopicRecord.HIGHEST_VERSION,
+            ClusterMirrorTopicRecord::read),
     QUOTA(40, ClusterQuotaRecord.class, ClusterQuotaRecord.HIGHEST_VERSION, ClusterQuotaRecord::read);
 
     private static final RecordType[] TYPES = values();

@@ -14,6 +14,9 @@ import io.flotilla.wire.message.ClusterBrokerRemovalRecord;
 import io.flotilla.wire.message.ClusterBrokerStateRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterIdRecord;
+import io.flotilla.wire.message.ClusterMirrorLinkRecord;
+import io.flotilla.wire.message.ClusterMirrorLinkRemovalRecord;
+import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
@@ -52,6 +55,9 @@ final class RandomChanges {
         if (random.nextInt(12) == 0) {
             return balanceChange(state);
         }
+        if (random.nextInt(12) == 0) {
+            return mirrorChange(state);
+        }
         if (random.nextInt(30) == 0) {
             return new ClusterRemoteDeletionRecord(new UUID(0, random.nextInt(3)), random.nextBoolean());
         }
@@ -81,6 +87,33 @@ final class RandomChanges {
         return random.nextBoolean()
                 ? new ClusterBrokerStateRecord(random.nextInt(BROKERS), (byte) random.nextInt(3))
                 : new ClusterRebalanceRecord(random.nextBoolean(), random.nextBoolean());
+    }
+
+    private Message mirrorChange(MetadataState state) {
+        String link = "link-" + random.nextInt(2);
+        TopicInfo topic = state.topicsByName.get("topic." + random.nextInt(8));
+        if (topic != null && random.nextBoolean()) {
+            return new ClusterMirrorTopicRecord(
+                    topic.id(),
+                    link,
+                    "source-" + random.nextInt(2),
+                    new UUID(2, random.nextInt(3)),
+                    1 + random.nextInt(3),
+                    (byte) random.nextInt(4),
+                    topic.partitions(),
+                    random.longs(random.nextInt(3), 0, 1000).boxed().toList());
+        }
+        return random.nextInt(4) == 0
+                ? new ClusterMirrorLinkRemovalRecord(link)
+                : new ClusterMirrorLinkRecord(
+                        link,
+                        "source-" + random.nextInt(2),
+                        "topic.*",
+                        random.nextBoolean() ? null : "group.*",
+                        random.nextBoolean(),
+                        random.nextInt(1000),
+                        random.nextBoolean(),
+                        random.nextBoolean() ? List.of() : List.of("retired"));
     }
 
     private Message aclChange() {

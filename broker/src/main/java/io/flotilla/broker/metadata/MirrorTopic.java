@@ -1,0 +1,56 @@
+package io.flotilla.broker.metadata;
+
+import io.flotilla.wire.message.ClusterMirrorTopicRecord;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A topic that is or was a copy of the topic with the same name in another cluster. Immutable.
+ *
+ * @param link may name a link that was deleted
+ * @param sourceTopicId zero if the source has no topic ids
+ * @param generation from 1; rises each time that the topic becomes a mirror
+ * @param partitions how many are mirrors; later ones of a promoted topic are ordinary
+ * @param adoptedAt for a topic that existed before, the offset at which each partition must end; empty for a new one. Partitions beyond
+ *     this list were added since, and start empty.
+ */
+@NullMarked
+public record MirrorTopic(
+        UUID topicId,
+        String link,
+        String sourceClusterId,
+        UUID sourceTopicId,
+        int generation,
+        MirrorStage stage,
+        int partitions,
+        List<Long> adoptedAt) {
+    public MirrorTopic {
+        adoptedAt = List.copyOf(adoptedAt);
+    }
+
+    static MirrorTopic of(ClusterMirrorTopicRecord record) {
+        return new MirrorTopic(
+                record.topicId(),
+                record.link(),
+                record.sourceClusterId(),
+                record.sourceTopicId(),
+                record.generation(),
+                MirrorStage.of(record.stage()),
+                record.partitions(),
+                record.adoptedAt());
+    }
+
+    public ClusterMirrorTopicRecord toRecord() {
+        return new ClusterMirrorTopicRecord(
+                topicId, link, sourceClusterId, sourceTopicId, generation, stage.code(), partitions, adoptedAt);
+    }
+
+    public MirrorTopic withStage(MirrorStage next) {
+        return new MirrorTopic(topicId, link, sourceClusterId, sourceTopicId, generation, next, partitions, adoptedAt);
+    }
+
+    public MirrorTopic withPartitions(int count) {
+        return new MirrorTopic(topicId, link, sourceClusterId, sourceTopicId, generation, stage, count, adoptedAt);
+    }
+}
