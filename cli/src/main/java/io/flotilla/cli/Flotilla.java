@@ -9,6 +9,7 @@ import io.flotilla.cli.cluster.ClusterCommand;
 import io.flotilla.cli.cluster.DebugCommand;
 import io.flotilla.cli.group.GroupCommand;
 import io.flotilla.cli.local.LocalClusterException;
+import io.flotilla.cli.mirror.MirrorCommand;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.PartitionName;
 import io.flotilla.cli.options.TimeArgument;
@@ -65,6 +66,7 @@ import picocli.CommandLine.Spec;
             GroupCommand.class,
             TransactionCommand.class,
             PartitionCommand.class,
+            MirrorCommand.class,
             UserCommand.class,
             AclCommand.class,
             QuotaCommand.class,

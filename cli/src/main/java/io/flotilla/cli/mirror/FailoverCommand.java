@@ -1,0 +1,81 @@
+package io.flotilla.cli.mirror;
+
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.client.mirror.Mirrors.Action;
+import io.flotilla.client.mirror.Mirrors.Selection;
+import io.flotilla.wire.message.AlterMirrorResponse;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla mirror failover}. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+@Command(
+        name = "failover",
+        description = "Open mirrors for writes now, without the source. What was not copied stays missing.")
+final class FailoverCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private BootstrapOption cluster;
+
+    @Parameters(paramLabel = "NAME", description = MirrorCommand.LINK)
+    private String name;
+
+    @Option(names = "--topics", paramLabel = "REGEX", description = "Only the mirrors whose whole name matches.")
+    private @Nullable String topics;
+
+    @Option(names = "--yes", description = "Do it. Without this, only show what may be lost.")
+    private boolean yes;
+
+    @Option(
+            names = "--timeout-ms",
+            paramLabel = "MS",
+            description = "How long to wait for the partitions' leaders (default: 60000).")
+    private int timeoutMs = 60_000;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        new Usage(spec).requirePositive("--timeout-ms", timeoutMs, Integer.MAX_VALUE);
+        PrintWriter out = spec.commandLine().getOut();
+        try (KafkaClient client = cluster.connect()) {
+            Mirrors mirrors = new Mirrors(client);
+            Selection selection = Selection.ofTopics(topics);
+            AlterMirrorResponse plan = mirrors.alter(name, Action.FAIL_OVER, selection, true);
+            MirrorCommand.warn(spec, plan);
+            if (plan.topics().isEmpty()) {
+                out.println("No mirror is left to fail over.");
+                return 0;
+            }
+            // Read first: the failover ends the open transactions, and the leaders forget the source.
+            new StatusFormat(out, System.currentTimeMillis())
+                    .printRisk(mirrors.status().link(name).only(plan.topics()));
+            if (!yes) {
+                out.println("Nothing was changed. Add --yes to do it.");
+                return 0;
+            }
+            List<String> covered =
+                    mirrors.alter(name, Action.FAIL_OVER, selection, false).topics();
+            String afterwards = "The failover goes on: each partition opens once it has a leader.";
+            new PromotionWait(mirrors, name, covered, afterwards)
+                    .await(spec.commandLine(), Duration.ofMillis(timeoutMs));
+            out.printf(
+                    "Failed over %s. Keep producers away from the source: its records are no longer copied.%n",
+                    Amounts.count(covered.size(), "topic"));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,106 @@
+package io.flotilla.cli.mirror;
+
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.client.mirror.Mirrors.Action;
+import io.flotilla.client.mirror.Mirrors.Selection;
+import io.flotilla.wire.message.AlterMirrorResponse;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla mirror promote}. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+@Command(
+        name = "promote",
+        description = {
+            "Open mirrors for writes, once the source's producers have stopped and nothing is missing.",
+            "The cluster does the work: Ctrl-C and a timeout end only the waiting."
+        })
+final class PromoteCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private BootstrapOption cluster;
+
+    @Parameters(paramLabel = "NAME", description = MirrorCommand.LINK)
+    private String name;
+
+    @Option(names = "--topics", paramLabel = "REGEX", description = "Only the mirrors whose whole name matches.")
+    private @Nullable String topics;
+
+    @Option(names = "--yes", description = "Do it. Without this, only show what would happen.")
+    private boolean yes;
+
+    @Option(names = "--cancel", description = "Cancel a promotion that still waits for the source.")
+    private boolean cancel;
+
+    @Option(names = "--no-wait", description = "Arm the promotion, and return.")
+    private boolean noWait;
+
+    @Option(names = "--timeout-ms", paramLabel = "MS", description = "How long to wait (default: 600000).")
+    private int timeoutMs = 600_000;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Usage usage = new Usage(spec);
+        usage.requireAtMostOne("--cancel", "--no-wait", "--timeout-ms");
+        usage.requirePositive("--timeout-ms", timeoutMs, Integer.MAX_VALUE);
+        try (KafkaClient client = cluster.connect()) {
+            Mirrors mirrors = new Mirrors(client);
+            Action action = cancel ? Action.CANCEL_PROMOTION : Action.PROMOTE;
+            AlterMirrorResponse response = mirrors.alter(name, action, Selection.ofTopics(topics), !yes && !cancel);
+            MirrorCommand.warn(spec, response);
+            List<String> covered = response.topics();
+            if (covered.isEmpty()) {
+                out().println(cancel ? "No promotion is waiting." : "No mirror is left to promote.");
+            } else if (cancel) {
+                out().println("Cancelled the promotion of " + StatusFormat.some(covered));
+            } else if (yes) {
+                follow(mirrors, covered);
+            } else {
+                preview(mirrors, covered);
+            }
+        }
+        return 0;
+    }
+
+    private void preview(Mirrors mirrors, List<String> covered) {
+        new StatusFormat(out(), System.currentTimeMillis())
+                .print(List.of(mirrors.status().link(name).only(covered)), false);
+        out().printf(
+                        "This would promote %s. Each opens for writes, and stops copying for good,"
+                                + " once its source stands still and nothing is missing.%n",
+                        Amounts.count(covered.size(), "topic"));
+        out().println("Nothing was changed. Add --yes to do it.");
+    }
+
+    private void follow(Mirrors mirrors, List<String> covered) throws InterruptedException {
+        String armed = "The promotion stays armed. Repeat the command to wait for it, or add --cancel.";
+        out().println("Armed the promotion of " + StatusFormat.some(covered));
+        if (noWait) {
+            out().println("Follow it with: flotilla mirror status " + name);
+            return;
+        }
+        new PromotionWait(mirrors, name, covered, armed).await(spec.commandLine(), Duration.ofMillis(timeoutMs));
+        out().printf(
+                        "Promoted %s. Deny writes on the source: they are no longer copied.%n",
+                        Amounts.count(covered.size(), "topic"));
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

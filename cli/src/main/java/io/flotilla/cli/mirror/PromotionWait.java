@@ -1,0 +1,134 @@
+package io.flotilla.cli.mirror;
+
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.output.Escapes;
+import io.flotilla.cli.output.ProgressLine;
+import io.flotilla.cli.output.Terminal;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.mirror.MirrorLink;
+import io.flotilla.client.mirror.MirrorStage;
+import io.flotilla.client.mirror.MirrorState;
+import io.flotilla.client.mirror.MirrorTopic;
+import io.flotilla.client.mirror.Mirrors;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import picocli.CommandLine;
+
+/** Shows the progress of a promotion or failover until its topics accept writes. The cluster does the work, also without it. */
+final class PromotionWait {
+    /** Brokers learn of a promotion moments apart, so a topic that still mirrors means a cancellation only after this. */
+    private static final Duration METADATA_DELAY = Duration.ofSeconds(10);
+
+    private static final int MAX_NOTES = 50;
+
+    private final Mirrors mirrors;
+    private final String name;
+    private final List<String> topics;
+    private final String afterwards;
+    private final Set<String> noted = new HashSet<>();
+
+    /** Takes in {@code afterwards} what the user must know if the waiting ends early. */
+    PromotionWait(Mirrors mirrors, String name, List<String> topics, String afterwards) {
+        this.mirrors = mirrors;
+        this.name = name;
+        this.topics = topics;
+        this.afterwards = afterwards;
+    }
+
+    /** Returns when all topics accept writes. Throws {@link CommandException} if they do not in time, or cannot. */
+    void await(CommandLine command, Duration timeout) throws InterruptedException {
+        PrintWriter err = command.getErr();
+        Thread onInterrupt = new Thread(() -> err.printf("%n%s%n", afterwards), "interrupted");
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
+        try (ProgressLine line = new ProgressLine(command.getOut(), Terminal.isPresent())) {
+            poll(line, timeout);
+        } catch (ClientException e) {
+            throw new CommandException(e.getMessage() + "\n" + afterwards);
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(onInterrupt);
+            } catch (IllegalStateException e) {
+                // Ctrl-C came first, and the hook is running.
+            }
+        }
+    }
+
+    private void poll(ProgressLine line, Duration timeout) throws InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            MirrorLink link = mirrors.status().link(name).only(topics);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+            if (link.topics().size() < topics.size()) {
+                throw new CommandException("a topic was deleted meanwhile\n" + afterwards);
+            }
+            List<MirrorTopic> left = link.topics().stream()
+                    .filter(topic -> topic.stage() != MirrorStage.PROMOTED)
+                    .toList();
+            if (left.isEmpty()) {
+                return;
+            }
+            if (elapsed.compareTo(METADATA_DELAY) > 0
+                    && left.stream().allMatch(topic -> topic.stage() == MirrorStage.MIRRORING)) {
+                throw new CommandException("the promotion was cancelled for " + names(left));
+            }
+            note(line, link, left);
+            if (left.stream().allMatch(PromotionWait::isStuck)) {
+                throw new CommandException(names(left) + " stopped copying, and cannot catch up;"
+                        + " `flotilla mirror failover` opens a topic as it is\n" + afterwards);
+            }
+            if (elapsed.compareTo(timeout) >= 0) {
+                throw new CommandException("--timeout-ms is over, still " + waitingFor(link, left) + "\n" + afterwards);
+            }
+            line.show(elapsed, 1 - (double) left.size() / topics.size(), waitingFor(link, left));
+            Thread.sleep(ProgressLine.POLL.toMillis());
+        }
+    }
+
+    private void note(ProgressLine line, MirrorLink link, List<MirrorTopic> left) {
+        if (left.stream().anyMatch(topic -> topic.stage() == MirrorStage.DRAINING)) {
+            for (String problem : StatusFormat.problems(link)) {
+                if (noted.size() < MAX_NOTES && noted.add(problem)) {
+                    line.note("Problem: " + Escapes.line(problem));
+                }
+            }
+        }
+    }
+
+    private static boolean isStuck(MirrorTopic topic) {
+        return topic.stage() == MirrorStage.DRAINING && topic.state() == MirrorState.STOPPED;
+    }
+
+    static String waitingFor(MirrorLink link, List<MirrorTopic> left) {
+        List<MirrorTopic> draining = left.stream()
+                .filter(topic -> topic.stage() != MirrorStage.OPENING)
+                .toList();
+        if (draining.isEmpty()) {
+            return "waiting for the leaders to open " + names(left);
+        }
+        if (link.paused()) {
+            return "waiting for `flotilla mirror resume " + link.name() + "`";
+        }
+        List<MirrorTopic> blocked = draining.stream()
+                .filter(topic -> topic.state().compareTo(MirrorState.COPYING) < 0)
+                .toList();
+        if (!blocked.isEmpty()) {
+            return "waiting for %s: %s"
+                    .formatted(blocked.get(0).name(), blocked.get(0).state().label());
+        }
+        long lag = draining.stream()
+                .mapToLong(topic -> Objects.requireNonNullElse(topic.lag(), 0L))
+                .sum();
+        return lag > 0
+                ? "waiting for " + Amounts.count(lag, "record") + " to be copied"
+                : "waiting for the source's producers to stop writing to " + names(draining);
+    }
+
+    private static String names(List<MirrorTopic> topics) {
+        return StatusFormat.some(topics.stream().map(MirrorTopic::name).toList());
+    }
+}

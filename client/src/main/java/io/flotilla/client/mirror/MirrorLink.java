@@ -1,0 +1,99 @@
+package io.flotilla.client.mirror;
+
+import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.message.DescribeMirrorsResponse.Notice;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A link with its mirror topics, merged from all brokers' reports. Immutable.
+ *
+ * @param deleted a deleted link is still reported while it has mirror topics
+ * @param bytesPerSecond each broker's limit; null if there is none
+ * @param coordinated whether the broker that follows the source's topics, groups and ACLs has reported the next four components
+ * @param problem why that broker cannot follow them, and what to do
+ * @param lastSyncMs when it last did, in milliseconds since 1970
+ * @param notices what the link does not copy
+ * @param topics by name
+ */
+public record MirrorLink(
+        String name,
+        String sourceClusterId,
+        String topicPattern,
+        @Nullable String groupPattern,
+        boolean acls,
+        @Nullable Long bytesPerSecond,
+        boolean paused,
+        boolean deleted,
+        boolean coordinated,
+        @Nullable String problem,
+        @Nullable Long lastSyncMs,
+        int copiedGroups,
+        List<Notice> notices,
+        List<MirrorTopic> topics) {
+    private static final String NO_LEADER = "no leader has reported; `flotilla partition explain TOPIC-N` says why";
+
+    /** Partitions that are in the same trouble. */
+    public record Trouble(MirrorState state, String text, List<TopicPartition> partitions) {}
+
+    /** Returns {@code active}, {@code paused}, {@code deleted}, {@code failing} or {@code unknown}. */
+    public String state() {
+        if (deleted || paused) {
+            return deleted ? "deleted" : "paused";
+        }
+        if (!coordinated) {
+            return "unknown";
+        }
+        return problem == null ? "active" : "failing";
+    }
+
+    public Stream<MirrorPartition> partitions() {
+        return topics.stream().flatMap(topic -> topic.partitions().stream());
+    }
+
+    /** Returns the partitions that are stopped, unknown or without their source, grouped by the reason. */
+    public List<Trouble> troubles() {
+        Map<String, Trouble> byText = new LinkedHashMap<>();
+        partitions()
+                .filter(partition -> partition.state().compareTo(MirrorState.SOURCE_UNAVAILABLE) <= 0)
+                .sorted(Comparator.comparing(MirrorPartition::state))
+                .forEach(partition -> byText.computeIfAbsent(
+                                reason(partition), text -> new Trouble(partition.state(), text, new ArrayList<>()))
+                        .partitions()
+                        .add(partition.id()));
+        return List.copyOf(byText.values());
+    }
+
+    private static String reason(MirrorPartition partition) {
+        String problem = partition.state() == MirrorState.UNKNOWN ? NO_LEADER : partition.problem();
+        return partition.state().label()
+                + (partition.cause() == null ? "" : " (" + partition.cause() + ")")
+                + (problem == null ? "" : ": " + problem);
+    }
+
+    /** Returns the same link with only these topics. */
+    public MirrorLink only(List<String> names) {
+        Set<String> wanted = Set.copyOf(names);
+        return new MirrorLink(
+                name,
+                sourceClusterId,
+                topicPattern,
+                groupPattern,
+                acls,
+                bytesPerSecond,
+                paused,
+                deleted,
+                coordinated,
+                problem,
+                lastSyncMs,
+                copiedGroups,
+                notices,
+                topics.stream().filter(topic -> wanted.contains(topic.name())).toList());
+    }
+}

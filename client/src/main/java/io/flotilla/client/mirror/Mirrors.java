@@ -1,0 +1,183 @@
+package io.flotilla.client.mirror;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.AlterMirrorRequest;
+import io.flotilla.wire.message.AlterMirrorResponse;
+import io.flotilla.wire.message.ApiVersionsRequest;
+import io.flotilla.wire.message.ApiVersionsResponse;
+import io.flotilla.wire.message.DescribeMirrorsRequest;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Changes and describes mirror links. Methods throw {@link ClientException} when they fail. For one thread. */
+public final class Mirrors {
+    private static final String FORMAT_FEATURE = "flotilla.version";
+    private static final int FIRST_FORMAT = 4;
+    private static final DescribeMirrorsRequest ALL_LINKS = new DescribeMirrorsRequest(null);
+
+    private final KafkaClient client;
+
+    public Mirrors(KafkaClient client) {
+        this.client = client;
+    }
+
+    /** What {@link #alter} does to a link. */
+    public enum Action {
+        CREATE(0, "creating"),
+        UPDATE(1, "updating"),
+        PAUSE(2, "pausing"),
+        RESUME(3, "resuming"),
+        DELETE(4, "deleting"),
+        PROMOTE(5, "promoting the topics of"),
+        CANCEL_PROMOTION(6, "cancelling the promotion of"),
+        FAIL_OVER(7, "failing over the topics of");
+
+        private final byte code;
+        private final String doing;
+
+        Action(int code, String doing) {
+            this.code = (byte) code;
+            this.doing = doing;
+        }
+    }
+
+    /**
+     * What a link copies. Null leaves a component unchanged, or at its default in a new link.
+     *
+     * @param topics a regular expression; for a promotion or failover, which of the link's mirrors it covers
+     * @param groups a regular expression; empty for none
+     * @param bytesPerSecond each broker's limit; -1 for none
+     */
+    public record Selection(
+            @Nullable String topics,
+            @Nullable String groups,
+            @Nullable Boolean acls,
+            @Nullable Long bytesPerSecond) {
+        public static Selection ofTopics(@Nullable String topics) {
+            return new Selection(topics, null, null, null);
+        }
+    }
+
+    /** Where a mirror topic comes from. */
+    public record Origin(String link, String sourceClusterId, MirrorStage stage) {}
+
+    /** Changes a link, or with {@code dryRun} only checks the change. The response names the topics concerned. */
+    public AlterMirrorResponse alter(String link, Action action, Selection selection, boolean dryRun) {
+        requireSupport();
+        AlterMirrorRequest request = new AlterMirrorRequest(
+                link,
+                action.code,
+                selection.topics(),
+                selection.groups(),
+                (byte) (selection.acls() == null ? -1 : selection.acls() ? 1 : 0),
+                selection.bytesPerSecond() == null ? 0 : selection.bytesPerSecond(),
+                dryRun);
+        return client.retrying(() -> {
+            AlterMirrorResponse response = client.call(request, AlterMirrorResponse.class);
+            ClientException.check(response.errorCode(), action.doing + " mirror link " + link, response.errorMessage());
+            return response;
+        });
+    }
+
+    /** Asks every broker once. Fails if none answers. */
+    public MirrorStatus status() {
+        requireSupport();
+        MetadataResponse cluster = client.retrying(() -> client.metadata(null, false));
+        List<DescribeMirrorsResponse.Link> reports = new ArrayList<>();
+        List<Integer> missing = new ArrayList<>();
+        for (MetadataResponse.Broker broker : cluster.brokers()) {
+            try {
+                reports.addAll(links(client.probe(
+                        broker.nodeId(),
+                        new HostPort(broker.host(), broker.port()),
+                        ALL_LINKS,
+                        DescribeMirrorsResponse.class)));
+            } catch (ClientException e) {
+                missing.add(broker.nodeId());
+                if (!e.retriable() || missing.size() == cluster.brokers().size()) {
+                    throw e;
+                }
+            }
+        }
+        Map<TopicPartition, Integer> epochs = leaderEpochs(cluster);
+        return new MirrorStatus(
+                MirrorReports.merge(reports, (partition, epoch) -> epoch >= epochs.getOrDefault(partition, 0)),
+                List.copyOf(missing));
+    }
+
+    /** No report is current for a partition without a leader. */
+    private static Map<TopicPartition, Integer> leaderEpochs(MetadataResponse cluster) {
+        Map<TopicPartition, Integer> epochs = new HashMap<>();
+        for (MetadataResponse.Topic topic : cluster.topics()) {
+            for (MetadataResponse.Partition partition : topic.partitions()) {
+                epochs.put(
+                        new TopicPartition(topic.name(), partition.partitionIndex()),
+                        partition.leaderId() < 0 ? Integer.MAX_VALUE : partition.leaderEpoch());
+            }
+        }
+        return epochs;
+    }
+
+    /** Returns what a topic mirrors or mirrored. Empty also if the user lacks the right, or the cluster cannot mirror. */
+    public Optional<Origin> origin(String topic) {
+        if (obstacle().isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return client.retrying(() -> links(client.call(ALL_LINKS, DescribeMirrorsResponse.class))).stream()
+                    .flatMap(link -> link.topics().stream()
+                            .filter(mirror -> mirror.name().equals(topic))
+                            .map(mirror ->
+                                    new Origin(link.name(), mirror.sourceClusterId(), MirrorStage.of(mirror.stage()))))
+                    .findFirst();
+        } catch (ClientException e) {
+            if (e.isDenial()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static List<DescribeMirrorsResponse.Link> links(DescribeMirrorsResponse response) {
+        ClientException.check(response.errorCode(), "describing the mirror links", response.errorMessage());
+        return response.links();
+    }
+
+    private void requireSupport() {
+        obstacle().ifPresent(why -> {
+            throw ClientException.fatal(why);
+        });
+    }
+
+    /** Returns why this cluster cannot mirror, if it cannot. An older broker would just close the connection. */
+    public Optional<String> obstacle() {
+        ApiVersionsRequest request = ApiVersionsRequest.builder()
+                .clientSoftwareName("flotilla")
+                .clientSoftwareVersion("1")
+                .build();
+        return obstacle(client.retrying(() -> client.call(request, ApiVersionsResponse.class)));
+    }
+
+    static Optional<String> obstacle(ApiVersionsResponse broker) {
+        if (broker.supportedFeatures().stream()
+                .noneMatch(feature -> feature.name().equals(FORMAT_FEATURE) && feature.maxVersion() >= FIRST_FORMAT)) {
+            return Optional.of("this broker cannot mirror: it is not Flotilla 0.3.0 or newer."
+                    + " Connect to the cluster that gets the copy, or upgrade it; see docs/operate/upgrades.md");
+        }
+        return broker.finalizedFeatures().stream()
+                .filter(feature -> feature.name().equals(FORMAT_FEATURE) && feature.maxVersionLevel() < FIRST_FORMAT)
+                .findFirst()
+                .map(feature -> "mirroring needs %s %d, but the cluster is at %d."
+                                .formatted(FORMAT_FEATURE, FIRST_FORMAT, feature.maxVersionLevel())
+                        + " Upgrade every broker and raise the level; see docs/operate/upgrades.md");
+    }
+}
