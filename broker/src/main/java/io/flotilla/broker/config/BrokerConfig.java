@@ -1,8 +1,10 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.CleanerProperties;
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.UnreadableFileException;
@@ -129,6 +131,11 @@ public final class BrokerConfig {
 
     public Listeners listeners() {
         return listeners;
+    }
+
+    /** The properties behind {@code mirror.link.NAME.}; all are unset for a link that this broker lacks. */
+    public ListenerSettings mirrorLink(String name) {
+        return MirrorLinkProperties.settings(name, values);
     }
 
     /** Where the inter-broker listener accepts connections; port 0 lets the system choose, for tests. */

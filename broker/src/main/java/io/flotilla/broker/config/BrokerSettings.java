@@ -1,6 +1,7 @@
 package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.KafkaSettings;
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.Property;
@@ -34,6 +35,10 @@ public final class BrokerSettings {
         Property<?> own = BrokerProperties.all().get(name);
         if (own != null) {
             return own;
+        }
+        Property<?> ofLink = MirrorLinkProperties.find(name);
+        if (ofLink != null) {
+            return ofLink;
         }
         KafkaSettings.Row row = KafkaSettings.find(name);
         Matcher prefixed = PREFIXED.matcher(name);
@@ -85,6 +90,9 @@ public final class BrokerSettings {
     public static String printable(String name, String text) {
         Matcher prefixed = PREFIXED.matcher(name);
         Property<?> own = BrokerProperties.all().get(prefixed.matches() ? prefixed.group(1) : name);
+        if (own == null) {
+            own = MirrorLinkProperties.find(name);
+        }
         if (own == null || own.type() == ValueType.PASSWORD) {
             return HIDDEN;
         }

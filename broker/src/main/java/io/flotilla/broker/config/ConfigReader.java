@@ -5,6 +5,7 @@ import static io.flotilla.broker.config.properties.BrokerProperties.NODE_ID;
 
 import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.properties.ReplicationProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
@@ -87,6 +88,7 @@ public final class ConfigReader {
         }
         refuseIfAnyProblem();
         Optional<Listeners> listeners = ListenerResolver.resolve(draft);
+        MirrorLinkProperties.check(draft);
         DependentLimits.reconcile(draft);
         ReplicationProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
@@ -150,6 +152,10 @@ public final class ConfigReader {
     private static String hint(String name) {
         if (name.startsWith(";") || name.startsWith("//")) {
             return "; a comment starts with #";
+        }
+        String ofLink = MirrorLinkProperties.hint(name);
+        if (ofLink != null) {
+            return ofLink;
         }
         String nearest = BrokerSettings.nearest(ContainerEnvironment.propertyName(name));
         if (nearest == null && TopicProperties.all().containsKey(name)) {

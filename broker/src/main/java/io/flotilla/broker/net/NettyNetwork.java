@@ -9,7 +9,6 @@ import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.env.TlsContext;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.peer.BrokersOnly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -218,7 +217,7 @@ public final class NettyNetwork implements Network {
 
     /** Returns null for plaintext. */
     private TlsConnection.Setup tlsSetup(TlsContext tls, ListenerSecurity listener) {
-        return tls == null ? null : new TlsConnection.Setup((ListenerTls) tls, listener, scheduler.blocking());
+        return tls == null ? null : new TlsConnection.Setup(tls, listener, scheduler.blocking());
     }
 
     /** Counts a connection until it is closed; returns how many are open above the limit that it exceeds most, or 0 or less. */

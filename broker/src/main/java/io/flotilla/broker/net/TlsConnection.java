@@ -4,6 +4,8 @@ import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.env.TlsContext;
+import io.flotilla.broker.net.tls.DialingEngines;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.net.tls.TlsEngines;
 import io.netty.buffer.ByteBuf;
@@ -42,7 +44,11 @@ final class TlsConnection extends NettyConnection {
     private final InetSocketAddress remote;
     private final ConnectionHandler handler;
     private final LogThrottle logThrottle;
-    private final TlsEngines engines;
+    private final DialingEngines dialing;
+
+    /** Null on a connection to another cluster. */
+    private final @Nullable TlsEngines engines;
+
     private final FileCopier copier;
 
     /** Null if this side has dialed. */
@@ -52,7 +58,7 @@ final class TlsConnection extends NettyConnection {
     private @Nullable SslHandler ssl;
 
     private volatile @Nullable X509Certificate peerCertificate;
-    private volatile X509Certificate localCertificate;
+    private volatile @Nullable X509Certificate localCertificate;
     private boolean established;
 
     /** Whether the version of TLS lets the other side start another handshake, which the JDK's engine would answer. */
@@ -64,7 +70,7 @@ final class TlsConnection extends NettyConnection {
      * @param listener null if this side has dialed
      * @param blocking reads files
      */
-    record Setup(ListenerTls tls, @Nullable ListenerSecurity listener, Executor blocking) {}
+    record Setup(TlsContext tls, @Nullable ListenerSecurity listener, Executor blocking) {}
 
     TlsConnection(
             Channel channel,
@@ -80,8 +86,9 @@ final class TlsConnection extends NettyConnection {
         this.remote = remote;
         this.handler = handler;
         this.logThrottle = logThrottle;
-        this.engines = setup.tls().engines();
-        this.localCertificate = engines.certificate();
+        this.engines = setup.tls() instanceof ListenerTls own ? own.engines() : null;
+        this.dialing = engines != null ? engines : (DialingEngines) setup.tls();
+        this.localCertificate = engines == null ? null : engines.certificate();
         this.listener = setup.listener();
         this.copier = new FileCopier(setup.blocking());
     }
@@ -92,7 +99,7 @@ final class TlsConnection extends NettyConnection {
         channel.config().setRecvByteBufAllocator(new FrameBuffers(new FrameReader(0), gate()));
         channel.pipeline().addLast(new Ciphertext());
         if (listener == null) {
-            ssl = engines.connect(channel.alloc(), remote);
+            ssl = dialing.connect(channel.alloc(), remote);
             channel.pipeline().addLast(ssl);
         }
         channel.pipeline().addLast(copier, this);
@@ -104,7 +111,7 @@ final class TlsConnection extends NettyConnection {
     }
 
     @Override
-    public X509Certificate localCertificate() {
+    public @Nullable X509Certificate localCertificate() {
         return localCertificate;
     }
 
@@ -179,7 +186,7 @@ final class TlsConnection extends NettyConnection {
     private void handshakeFailed(SSLException failure) {
         String reason = reason(failure);
         if (listener == null) {
-            if (!(failure instanceof SslHandshakeTimeoutException) && engines.fallBackFor(remote)) {
+            if (!(failure instanceof SslHandshakeTimeoutException) && dialing.fallBackFor(remote)) {
                 reason += "; the next attempt uses the JDK's engine, which takes more kinds of key";
             }
         } else if (reason.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
@@ -257,7 +264,7 @@ final class TlsConnection extends NettyConnection {
                             + (listener != null && listener.needsLogin() ? "SASL_SSL" : "SSL"));
                     return false;
                 }
-                ssl = engines.accept(channel.alloc());
+                ssl = Objects.requireNonNull(engines).accept(channel.alloc());
                 context.pipeline().addAfter(context.name(), null, ssl);
             }
             LoginLimits limits = loginLimits();

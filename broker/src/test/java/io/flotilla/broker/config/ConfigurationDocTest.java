@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.KafkaSettings;
@@ -33,7 +34,7 @@ class ConfigurationDocTest {
         String text = Files.readString(file);
         int from = text.indexOf(BEGIN) + BEGIN.length();
         int to = text.indexOf(END);
-        String tables = brokerTables() + topicTable() + groupTable() + kafkaTable();
+        String tables = brokerTables() + linkTable() + topicTable() + groupTable() + kafkaTable();
         if (Boolean.getBoolean("flotilla.docs.write")) {
             Files.writeString(file, text.substring(0, from) + tables + text.substring(to));
             return;
@@ -60,6 +61,15 @@ class ConfigurationDocTest {
                 out.append(row(property, property.dynamic() ? "yes" : ""));
             }
         }
+        return out.toString();
+    }
+
+    private static String linkTable() {
+        StringBuilder out = new StringBuilder("\n## Properties of a mirror link\n\n");
+        out.append(
+                "Write them as `mirror.link.NAME.PROPERTY`. Only the broker's file or environment can set them.\n\n");
+        out.append("| Property | Default | Allowed | Changeable | Meaning |\n|---|---|---|---|---|\n");
+        MirrorLinkProperties.OF_A_LINK.forEach(property -> out.append(row(property, "")));
         return out.toString();
     }
 

@@ -9,6 +9,7 @@ import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslAuthenticateResponse;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SaslHandshakeResponse;
+import io.flotilla.wire.sasl.ScramClient;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.util.Optional;
 import java.util.UUID;

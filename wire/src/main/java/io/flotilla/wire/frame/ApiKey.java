@@ -6,6 +6,7 @@ import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddressTicketRequest;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
@@ -31,6 +32,7 @@ import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeRemoteRequest;
@@ -198,7 +200,9 @@ public enum ApiKey {
     LIST_SAVED_TOPICS(ListSavedTopicsRequest.API),
     RESTORE_TOPIC(RestoreTopicRequest.API),
     VERIFY_REMOTE(VerifyRemoteRequest.API),
-    DESCRIBE_REMOTE(DescribeRemoteRequest.API);
+    DESCRIBE_REMOTE(DescribeRemoteRequest.API),
+    ALTER_MIRROR(AlterMirrorRequest.API),
+    DESCRIBE_MIRRORS(DescribeMirrorsRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

@@ -20,11 +20,26 @@ public final class ListenerSettings {
     private final Map<String, Object> values;
     private final String prefix;
 
+    /** Whether a property without the prefix applies too. */
+    private final boolean inherits;
+
     public ListenerSettings(String name, SecurityProtocol protocol, Map<String, Object> values) {
+        this(name, protocol, values, PREFIX + name.toLowerCase(Locale.ROOT) + ".", true);
+    }
+
+    /** Returns the settings of connections to another cluster. Only properties with the prefix count, so it gets no key of a listener. */
+    public static ListenerSettings ofClient(
+            String name, String prefix, SecurityProtocol protocol, Map<String, Object> values) {
+        return new ListenerSettings(name, protocol, values, prefix, false);
+    }
+
+    private ListenerSettings(
+            String name, SecurityProtocol protocol, Map<String, Object> values, String prefix, boolean inherits) {
         this.name = name;
         this.protocol = protocol;
         this.values = values;
-        this.prefix = PREFIX + name.toLowerCase(Locale.ROOT) + ".";
+        this.prefix = prefix;
+        this.inherits = inherits;
     }
 
     /** Returns the listener's name, in capitals. */
@@ -49,7 +64,7 @@ public final class ListenerSettings {
     /** Returns the name under which {@link #get(Property)} finds the value, for messages. */
     public String key(Property<?> property) {
         String own = ownKey(property);
-        return values.containsKey(own) ? own : property.name();
+        return !inherits || values.containsKey(own) ? own : property.name();
     }
 
     /** Returns the name under which {@link #get(String, Property)} finds the value, for messages. */

@@ -182,15 +182,20 @@ public final class TlsProperties {
 
     /** Reports a TLS listener whose key or certificates are missing or given twice. The files are read later. */
     public static void check(ConfigDraft draft, ListenerSettings listener) {
-        exclusive(draft, listener, KEYSTORE_CHAIN, KEYSTORE_LOCATION);
-        exclusive(draft, listener, KEYSTORE_KEY, KEY_LOCATION);
-        exclusive(draft, listener, TRUSTSTORE_CERTIFICATES, TRUSTSTORE_LOCATION);
+        checkSources(draft, listener);
         if (listener.get(KEYSTORE_LOCATION) == null && listener.get(KEYSTORE_CHAIN) == null) {
             draft.problem(
                     ListenerProperties.LISTENERS,
                     "listener " + listener.name() + " uses " + listener.protocol() + " and needs a certificate; set "
                             + KEYSTORE_LOCATION + ", or " + KEYSTORE_CHAIN + " and " + KEYSTORE_KEY);
         }
+    }
+
+    /** Reports a key or certificates that are given both as a file and as text. */
+    public static void checkSources(ConfigDraft draft, ListenerSettings listener) {
+        exclusive(draft, listener, KEYSTORE_CHAIN, KEYSTORE_LOCATION);
+        exclusive(draft, listener, KEYSTORE_KEY, KEY_LOCATION);
+        exclusive(draft, listener, TRUSTSTORE_CERTIFICATES, TRUSTSTORE_LOCATION);
     }
 
     private static void exclusive(ConfigDraft draft, ListenerSettings listener, Property<?> text, Property<?> file) {

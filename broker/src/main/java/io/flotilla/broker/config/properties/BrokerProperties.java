@@ -283,6 +283,7 @@ public final class BrokerProperties {
             new Section("TLS", TlsProperties.ALL),
             new Section("SASL", SaslProperties.ALL),
             new Section("Authentication between brokers", PeerProperties.ALL),
+            new Section("Mirroring", MirrorLinkProperties.ALL),
             new Section(
                     "Data directories and threads",
                     List.of(LOG_DIRS, LOG_DIR, NUM_NETWORK_THREADS, NUM_IO_THREADS, NUM_RECOVERY_THREADS)),

@@ -73,7 +73,7 @@ record KeyMaterial(OwnKeys keys, @Nullable List<X509Certificate> trusted, List<S
         return new KeyMaterial(keys, trusted, warnings);
     }
 
-    private static StorePassword password(ListenerSettings settings, Property<Secret> property) {
+    static StorePassword password(ListenerSettings settings, Property<Secret> property) {
         Secret secret = settings.get(property);
         return new StorePassword(settings.key(property), secret == null ? null : secret.reveal());
     }

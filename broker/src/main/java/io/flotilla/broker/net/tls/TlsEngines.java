@@ -28,9 +28,9 @@ import javax.net.ssl.X509TrustManager;
  * Creates the TLS handlers of one listener for one version of its keys and certificates. BoringSSL is faster, but verifies only RSA,
  * P-256 and P-384 keys, and Netty cannot widen that. So the JDK's engine serves wherever another kind may appear. Thread-safe.
  */
-public final class TlsEngines {
+public final class TlsEngines implements DialingEngines {
     /** Everything else has left by then; a client that reads nothing must not keep its socket open. */
-    private static final long CLOSE_NOTIFY_MS = 100;
+    static final long CLOSE_NOTIFY_MS = 100;
 
     private static final int MAX_REMEMBERED_BROKERS = 1024;
 
@@ -81,6 +81,7 @@ public final class TlsEngines {
     }
 
     /** Returns a handler for a connection to another broker, whose certificate must name the address's host. */
+    @Override
     public SslHandler connect(ByteBufAllocator allocator, InetSocketAddress address) {
         SslContext context = needJdk.contains(name(address)) ? jdkClient : client;
         SslHandler handler = context.newHandler(allocator, address.getHostString(), address.getPort());
@@ -93,6 +94,7 @@ public final class TlsEngines {
      *
      * @return false if they already did
      */
+    @Override
     public boolean fallBackFor(InetSocketAddress address) {
         if (needJdk.size() >= MAX_REMEMBERED_BROKERS) {
             needJdk.clear();

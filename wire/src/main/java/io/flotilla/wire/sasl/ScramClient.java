@@ -1,8 +1,7 @@
-package io.flotilla.client.connection;
+package io.flotilla.wire.sasl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.wire.sasl.ScramMechanism;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.regex.Matcher;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The client's messages of one SCRAM exchange (RFC 5802). A bad message from the broker causes {@link IllegalArgumentException}. */
 @NullMarked
-final class ScramClient {
+public final class ScramClient {
     private static final Pattern CHALLENGE = Pattern.compile("r=([^,]+),s=([^,]+),i=(\\d{1,9})(?:,.*)?");
 
     /** Limits the work that a broker can ask for. */
@@ -25,19 +24,19 @@ final class ScramClient {
     /** Empty until {@link #proof} has run. */
     private byte[] expectedVerifier = new byte[0];
 
-    ScramClient(ScramMechanism mechanism, String user, String password, String nonce) {
+    public ScramClient(ScramMechanism mechanism, String user, String password, String nonce) {
         this.mechanism = mechanism;
         this.password = password;
         this.nonce = nonce;
         this.firstBare = "n=" + user.replace("=", "=3D").replace(",", "=2C") + ",r=" + nonce;
     }
 
-    String first() {
+    public String first() {
         return "n,," + firstBare;
     }
 
     /** Returns the final message, which answers the broker's first. */
-    String proof(String challenge) {
+    public String proof(String challenge) {
         Matcher parts = CHALLENGE.matcher(challenge);
         require(parts.matches() && parts.group(1).startsWith(nonce), "the broker's challenge is not for this login");
         int iterations = Integer.parseInt(parts.group(3));
@@ -55,7 +54,7 @@ final class ScramClient {
     }
 
     /** Checks the broker's final message, which proves that it holds the user's credential. */
-    void verify(String outcome) {
+    public void verify(String outcome) {
         byte[] verifier = outcome.split(",", 2)[0].getBytes(UTF_8);
         require(
                 expectedVerifier.length > 0 && MessageDigest.isEqual(expectedVerifier, verifier),

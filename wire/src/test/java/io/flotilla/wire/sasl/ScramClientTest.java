@@ -1,9 +1,8 @@
-package io.flotilla.client.connection;
+package io.flotilla.wire.sasl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.wire.sasl.ScramMechanism;
 import org.junit.jupiter.api.Test;
 
 /** Uses the example exchange of RFC 7677. */

@@ -1,0 +1,183 @@
+package io.flotilla.broker.config.properties;
+
+import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.SecurityProtocol;
+import io.flotilla.broker.config.listeners.TlsProperties;
+import io.flotilla.broker.config.read.ConfigDraft;
+import io.flotilla.broker.config.read.JaasEntry;
+import io.flotilla.broker.config.read.Parsers;
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.wire.frame.HostPort;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The properties of mirror links. Those of one link stand behind {@code mirror.link.NAME.}, and never change while the broker runs. */
+@NullMarked
+public final class MirrorLinkProperties {
+    /** What a link may be called. */
+    public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+
+    private static final Pattern PREFIXED = Pattern.compile("mirror\\.link\\.(" + NAME + ")\\.(.+)");
+
+    /** What a client's properties file may hold besides its security. */
+    private static final Pattern CLIENT_TUNING = Pattern.compile(
+            "acks|retries|client\\.(id|rack|dns\\.lookup)|group\\.(id|instance\\.id|protocol)|isolation\\.level|check\\.crcs"
+                    + "|(key|value)\\.(de)?serializer|compression\\.type|batch\\.size|buffer\\.memory|partitioner\\.class"
+                    + "|enable\\.(idempotence|auto\\.commit|metrics\\.push)|auto\\.offset\\.reset|allow\\.auto\\.create\\.topics"
+                    + "|max\\.(poll\\.records|request\\.size|in\\.flight\\.requests\\.per\\.connection)|metadata\\.recovery\\.strategy"
+                    + "|[a-z.]+\\.(ms|bytes)");
+
+    public static final Property<Long> SYNC_INTERVAL_MS = Property.longInteger("mirror.sync.interval.ms")
+            .range(10, 3_600_000)
+            .byDefault("5000")
+            .doc(
+                    "How often the metadata leader reads the topics, settings, group offsets and ACLs of each link's source, in"
+                            + " milliseconds.");
+
+    public static final Property<Long> PROMOTION_QUIET_MS = Property.longInteger("mirror.promotion.quiet.ms")
+            .range(0, 3_600_000)
+            .byDefault("5000")
+            .doc(
+                    "How long the source's topic must have received no record before a promotion opens its mirror, in milliseconds.");
+
+    public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = Property.parsed(
+                    "bootstrap.servers", ValueType.LIST, "host:port, comma-separated", MirrorLinkProperties::addresses)
+            .doc("Brokers of the source cluster. Set a link's properties on every broker.");
+
+    public static final Property<SecurityProtocol> SECURITY_PROTOCOL = Property.parsed(
+                    "security.protocol",
+                    ValueType.STRING,
+                    "PLAINTEXT or SSL or SASL_PLAINTEXT or SASL_SSL",
+                    MirrorLinkProperties::protocol)
+            .byDefault("PLAINTEXT")
+            .doc(
+                    "The protocol of the source's listener. With TLS, a link takes a client's `ssl.*` properties under its prefix, and"
+                            + " none of the broker's own. Each new connection rereads their files.");
+
+    public static final Property<String> SASL_MECHANISM = Property.oneOf(
+                    "sasl.mechanism", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")
+            .doc("How the link logs in to the source.");
+
+    public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
+                    "sasl.jaas.config",
+                    ValueType.PASSWORD,
+                    "a PlainLoginModule or ScramLoginModule entry",
+                    JaasEntry::parse)
+            .emptyIsUnset()
+            .doc("The `username` and `password` at the source, written as for a Kafka client.");
+
+    static final List<Property<?>> ALL = List.of(SYNC_INTERVAL_MS, PROMOTION_QUIET_MS);
+
+    /** The properties of one link, apart from those of TLS. */
+    public static final List<Property<?>> OF_A_LINK =
+            List.of(BOOTSTRAP_SERVERS, SECURITY_PROTOCOL, SASL_MECHANISM, JAAS_CONFIG);
+
+    private MirrorLinkProperties() {}
+
+    /** Returns what the names of a link's properties start with. */
+    public static String prefix(String link) {
+        return "mirror.link." + link + ".";
+    }
+
+    /** Returns a link's property by its full name; null if there is no such property. */
+    public static @Nullable Property<?> find(String name) {
+        Matcher parts = PREFIXED.matcher(name);
+        if (!parts.matches()) {
+            return null;
+        }
+        String rest = parts.group(2);
+        for (Property<?> property : Stream.concat(
+                        OF_A_LINK.stream(), TlsProperties.ALL.stream().filter(Property::perListener))
+                .toList()) {
+            if (property.name().equals(rest)) {
+                return property.prefixed(name);
+            }
+        }
+        return CLIENT_TUNING.matcher(rest).matches()
+                ? Property.parsed(name, ValueType.STRING, "any text", Function.<String>identity())
+                        .perListener()
+                        .doc(Property.NO_EFFECT + "a link takes only a client's address and security settings.")
+                : null;
+    }
+
+    /** Returns the end of the message about an unknown property of a link; null if the name belongs to no link. */
+    public static @Nullable String hint(String name) {
+        return name.startsWith("mirror.link.")
+                ? "; mirror.link.NAME takes bootstrap.servers, security.protocol, sasl.mechanism, sasl.jaas.config and a client's ssl"
+                        + " settings, and NAME has only letters, digits, - and _"
+                : null;
+    }
+
+    /** Returns the settings of a link among a broker's parsed values. Without {@link #BOOTSTRAP_SERVERS}, the broker lacks the link. */
+    public static ListenerSettings settings(String link, Map<String, Object> values) {
+        Object protocol = values.get(prefix(link) + SECURITY_PROTOCOL.name());
+        return ListenerSettings.ofClient(
+                link,
+                prefix(link),
+                protocol == null ? SecurityProtocol.PLAINTEXT : (SecurityProtocol) protocol,
+                values);
+    }
+
+    /** Reports the links whose properties are incomplete or contradict each other. */
+    public static void check(ConfigDraft draft) {
+        draft.entries.keySet().stream()
+                .map(PREFIXED::matcher)
+                .filter(Matcher::matches)
+                .map(parts -> parts.group(1))
+                .distinct()
+                .forEach(link -> check(draft, settings(link, draft.values)));
+    }
+
+    private static void check(ConfigDraft draft, ListenerSettings link) {
+        if (link.get(BOOTSTRAP_SERVERS) == null) {
+            draft.problem(link.key(BOOTSTRAP_SERVERS) + " must be set, because link " + link.name()
+                    + " has other properties");
+        }
+        TlsProperties.checkSources(draft, link);
+        if (link.get(TlsProperties.KEYSTORE_LOCATION) == null && link.get(TlsProperties.KEYSTORE_CHAIN) == null) {
+            Stream.<Property<?>>of(TlsProperties.KEYSTORE_KEY, TlsProperties.KEY_LOCATION)
+                    .filter(key -> link.get(key) != null)
+                    .forEach(key -> draft.problem(
+                            link.key(key), "needs its certificate; set " + link.key(TlsProperties.KEYSTORE_CHAIN)));
+        }
+        if (!link.protocol().usesSasl()) {
+            return;
+        }
+        String mechanism = link.get(SASL_MECHANISM);
+        JaasEntry login = link.get(JAAS_CONFIG);
+        if (mechanism == null || login == null) {
+            draft.problem(
+                    link.key(SECURITY_PROTOCOL),
+                    link.protocol() + " needs " + link.key(mechanism == null ? SASL_MECHANISM : JAAS_CONFIG));
+        } else if (!login.options().containsKey("username") || !login.options().containsKey("password")) {
+            draft.problem(link.key(JAAS_CONFIG), "needs the options username and password");
+        } else if (login.options().containsKey("tokenauth")) {
+            draft.problem(link.key(JAAS_CONFIG), "a link cannot log in with a delegation token; use a user's password");
+        }
+    }
+
+    private static List<HostPort> addresses(String text) {
+        List<HostPort> addresses = Parsers.items(text).stream()
+                .map(item -> HostPort.parse(item.replaceFirst("^\\w+://", "")))
+                .toList();
+        if (addresses.isEmpty() || addresses.stream().anyMatch(address -> address.wildcard() || address.port() == 0)) {
+            throw new IllegalArgumentException("must name brokers of the source as host:port, comma-separated");
+        }
+        return addresses;
+    }
+
+    private static SecurityProtocol protocol(String text) {
+        return Stream.of(SecurityProtocol.values())
+                .filter(protocol -> protocol.name().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text + "' is not allowed; must be PLAINTEXT or SSL or SASL_PLAINTEXT or SASL_SSL"));
+    }
+}
