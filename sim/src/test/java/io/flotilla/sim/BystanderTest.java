@@ -79,14 +79,15 @@ class BystanderTest {
     }
 
     @Test
-    void smallProducesAndFetchesPassHoweverManyConnectionsFeedStalledPartitions() throws IOException {
+    void producesAndFetchesPassHoweverManyConnectionsFeedStalledPartitions() throws IOException {
         start();
         IntStream.range(0, 4).forEach(i -> create("stalled" + i, List.of(1, 3), Map.of()));
         cluster.broker(3).process().hangDisk();
         List<FloodingProducer> flood = flood(120, 1, i -> producer("stalled" + i % 4, LARGE));
 
         assertThat(longestWaitMs(SMALL, 8_000)).isLessThan(PROMPT_MS);
-        assertThat(bytesInFlight()).isBetween((long) BUDGET, BUDGET + 2L * LARGE);
+        assertThat(longestWaitMs(LARGE, 2_000)).isLessThan(PROMPT_MS);
+        assertThat(bytesInFlight()).as("and one more for each partition").isBetween((long) BUDGET, BUDGET + 6L * LARGE);
         assertFetchesPromptly(HEALTHY, 0);
 
         cluster.broker(3).process().resumeDisk();
@@ -109,8 +110,10 @@ class BystanderTest {
         cluster.broker(3).process().hangDisk();
         List<FloodingProducer> flood = flood(70, 2, i -> new FloodingProducer(newClient(), "stalled", i, LARGE));
 
-        assertThat(longestWaitMs(LARGE, 5_000)).isBetween(4_000L, 5_500L);
-        assertThat(longestWaitMs(LARGE, 1_500)).isLessThan(500);
+        assertThat(longestWaitMs(LARGE, 4_000)).isLessThan(PROMPT_MS);
+        assertThat(flood).allMatch(producer -> producer.errors.isEmpty());
+        assertThat(longestWaitMs(LARGE, 2_000)).isLessThan(PROMPT_MS);
+        assertThat(flood).anyMatch(producer -> !producer.errors.isEmpty());
 
         cluster.broker(3).process().resumeDisk();
         assertStoredInOrder(flood);
@@ -126,7 +129,7 @@ class BystanderTest {
         cluster.broker(1).process().setDiskDelay(SimWorld.SECOND);
         List<FloodingProducer> flood = flood(70, 3, i -> new FloodingProducer(newClient(), "busy", i, LARGE));
         cluster.run(6_000);
-        assertThat(bytesInFlight()).isBetween(BUDGET / 2L, BUDGET + 2L * LARGE);
+        assertThat(bytesInFlight()).isBetween(BUDGET / 2L, BUDGET + 3L * LARGE);
 
         assertStoredInOrder(flood);
         assertThat(flood).allMatch(producer -> producer.errors.isEmpty());

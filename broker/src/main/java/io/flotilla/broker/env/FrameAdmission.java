@@ -1,5 +1,6 @@
 package io.flotilla.broker.env;
 
+import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
 /** Decides from the first bytes of a frame whether the connection may read the rest now. Called on the connection's loop. */
@@ -13,4 +14,9 @@ public interface FrameAdmission {
      * @param apiKey the frame's first two bytes
      */
     boolean admits(int frameBytes, short apiKey);
+
+    /** What a network calls. The frame begins at the index {@code start} of the bytes that have arrived, which stay the caller's. */
+    default boolean admits(int frameBytes, ByteBuf arrived, int start) {
+        return admits(frameBytes, arrived.getShort(start));
+    }
 }

@@ -162,7 +162,7 @@ final class FrameReader {
             }
             if (length >= Short.BYTES
                     && rest.readableBytes() >= LENGTH_BYTES + Short.BYTES
-                    && !flow.admits(length, rest.getShort(rest.readerIndex() + LENGTH_BYTES))) {
+                    && !flow.admits(length, rest, rest.readerIndex() + LENGTH_BYTES)) {
                 return;
             }
             if (rest.readableBytes() - LENGTH_BYTES < length) {
@@ -182,7 +182,7 @@ final class FrameReader {
         boolean open();
 
         /** See {@link io.flotilla.broker.env.FrameAdmission#admits}. */
-        default boolean admits(int frameBytes, short apiKey) {
+        default boolean admits(int frameBytes, ByteBuf arrived, int start) {
             return true;
         }
     }

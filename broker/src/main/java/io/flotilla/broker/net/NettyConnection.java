@@ -317,8 +317,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
         /** Before the login, {@link LoginLimits} bounds the memory. */
         @Override
-        public boolean admits(int frameBytes, short apiKey) {
-            return loginLimits != null || admission.admits(frameBytes, apiKey);
+        public boolean admits(int frameBytes, ByteBuf arrived, int start) {
+            return loginLimits != null || admission.admits(frameBytes, arrived, start);
         }
     }
 

@@ -110,23 +110,24 @@ final class Downloads {
                     connections.cancel(partition, turn);
                 },
                 timeoutMs);
-        var unused = turn.thenCompose(taken -> work.apply(new Calls(done))).whenComplete((result, failure) -> {
-            timeout.cancel();
-            if (!turn.isCancelled()) {
-                connections.release(partition);
-            }
-            if (failure == null) {
-                pending.remove(key);
-                done.complete(null);
-            } else {
-                loop.schedule(() -> pending.remove(key), RETRY_MS);
-                fail(
-                        done,
-                        failure instanceof CompletionException && failure.getCause() != null
-                                ? failure.getCause()
-                                : failure);
-            }
-        });
+        var unused = turn.thenCompose(taken -> work.apply(new Calls(partition, done)))
+                .whenComplete((result, failure) -> {
+                    timeout.cancel();
+                    if (!turn.isCancelled()) {
+                        connections.release(partition);
+                    }
+                    if (failure == null) {
+                        pending.remove(key);
+                        done.complete(null);
+                    } else {
+                        loop.schedule(() -> pending.remove(key), RETRY_MS);
+                        fail(
+                                done,
+                                failure instanceof CompletionException && failure.getCause() != null
+                                        ? failure.getCause()
+                                        : failure);
+                    }
+                });
     }
 
     private void fail(CompletableFuture<Void> done, Throwable cause) {
@@ -151,15 +152,19 @@ final class Downloads {
     }
 
     private final class Calls implements Caller {
+        private final Origin partition;
         private final CompletableFuture<Void> download;
 
-        Calls(CompletableFuture<Void> download) {
+        Calls(Origin partition, CompletableFuture<Void> download) {
+            this.partition = partition;
             this.download = download;
         }
 
         @Override
         public <T> CompletableFuture<T> call(Call<T> call) {
             CompletableFuture<T> result = new CompletableFuture<>();
+            // Not the download's timeout, which also covers its waits for a turn and for memory.
+            EventLoop.Timer timer = loop.schedule(() -> connections.hangs(partition), timeoutMs);
             threads.execute(() -> {
                 try {
                     if (download.isDone()) {
@@ -171,7 +176,12 @@ final class Downloads {
                     loop.execute(() -> result.completeExceptionally(e));
                 }
             });
-            return result;
+            return result.whenComplete((value, failure) -> {
+                timer.cancel();
+                if (!download.isDone()) {
+                    connections.answers(partition);
+                }
+            });
         }
     }
 }

@@ -38,6 +38,8 @@ final class KafkaConnection implements ConnectionHandler {
     /** Requests that were read and have not started, in order. More than one only if they arrived together with the connection's end. */
     private final Deque<Waiting> waiting = new ArrayDeque<>(1);
 
+    private final HeldRecords fetchMemory = new HeldRecords();
+
     private Connection connection;
     private ProduceAdmission admission;
     private String clientAddress;
@@ -57,6 +59,29 @@ final class KafkaConnection implements ConnectionHandler {
     private Runnable whenIdle;
 
     private record Waiting(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {}
+
+    /** The records of the running fetch. Fetches that run together would otherwise all find the memory free. */
+    private final class HeldRecords implements FetchMemory {
+        private long held;
+
+        @Override
+        public int getAsInt() {
+            return dispatcher.unsent().getAsInt();
+        }
+
+        @Override
+        public void hold(int bytes) {
+            held += bytes;
+            dispatcher.unsent().add(bytes);
+        }
+
+        void release() {
+            if (held > 0) {
+                dispatcher.unsent().add(-held);
+                held = 0;
+            }
+        }
+    }
 
     /** @param peer whether another broker is at the other end, who may use private APIs */
     KafkaConnection(Dispatcher dispatcher, RequestLimits limits, boolean peer, String listener) {
@@ -177,7 +202,7 @@ final class KafkaConnection implements ConnectionHandler {
                 listener,
                 principal,
                 Permissions.ALL,
-                dispatcher.unsent());
+                fetchMemory);
     }
 
     private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {
@@ -260,6 +285,7 @@ final class KafkaConnection implements ConnectionHandler {
         while (!inFlight.isEmpty() && inFlight.peek().answered()) {
             send(inFlight.poll());
         }
+        fetchMemory.release();
         admission.answered(exchange);
         if (whenIdle != null && inFlight.isEmpty()) {
             connection.loop().execute(whenIdle);

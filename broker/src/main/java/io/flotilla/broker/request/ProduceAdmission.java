@@ -4,6 +4,8 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.ApiMessage;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Produces within {@link RequestLimits#guaranteedBytes} need no budget, so nobody can delay them.
- *   <li>A connection without running requests may use the whole budget, and waits in line when that is exhausted.
+ *   <li>A connection without running requests may use the whole budget, and waits in line when that is exhausted, unless the
+ *       first partition of its produce has its place in the reserve free.
  *   <li>A connection with running produces may use only the first half of the budget, and none of it while one of them goes to a partition
  *       that holds more than its share. It waits for its own responses instead.
  * </ul>
@@ -43,6 +46,11 @@ final class ProduceAdmission implements FrameAdmission {
     /** The length of the produce that waits. */
     private int nextBytes;
 
+    /** Where the produce that waits goes; null if its first bytes do not tell. */
+    private @Nullable ProduceTarget nextTarget;
+    /** The partition whose place in the reserve this connection has, until its produces are answered. */
+    private @Nullable ProduceTarget placeInReserve;
+
     private int runningRequests;
     private long runningProduceBytes;
     /** The newest running produce that found a partition above its share. */
@@ -65,10 +73,17 @@ final class ProduceAdmission implements FrameAdmission {
 
     @Override
     public boolean admits(int frameBytes, short apiKey) {
-        if (state == State.OPEN && apiKey == ApiKey.PRODUCE.number()) {
+        return admits(frameBytes, Unpooled.copyShort(apiKey), 0);
+    }
+
+    @Override
+    public boolean admits(int frameBytes, ByteBuf arrived, int start) {
+        if (state == State.OPEN && arrived.getShort(start) == ApiKey.PRODUCE.number()) {
             nextBytes = frameBytes;
-            decide();
-            if (isWaiting()) {
+            if (!admitAtOnce()) {
+                nextTarget =
+                        ProduceTarget.read(arrived.slice(start, Math.min(frameBytes, arrived.writerIndex() - start)));
+                startWaiting();
                 adjustReading.run();
             }
         }
@@ -111,8 +126,11 @@ final class ProduceAdmission implements FrameAdmission {
             aboveShare = null;
         }
         budget.give(exchange.keptBytes());
-        if (state == State.AWAITING_RESPONSES) {
-            decide();
+        if (exchange.isProduce() && runningProduceBytes == 0) {
+            leaveReserve();
+        }
+        if (state == State.AWAITING_RESPONSES && !admitAtOnce()) {
+            startWaiting();
         }
     }
 
@@ -120,20 +138,31 @@ final class ProduceAdmission implements FrameAdmission {
         closed = true;
         state = State.OPEN;
         releaseReservation();
+        if (runningProduceBytes == 0) {
+            leaveReserve();
+        }
     }
 
-    private void decide() {
+    private boolean admitAtOnce() {
         int bytes = Math.min(nextBytes, MAX_RESERVED_BYTES);
         if (runningProduceBytes + nextBytes <= guaranteedBytes) {
             state = State.ADMITTED;
-        } else if (runningRequests > 0 && !mayPipeline()) {
-            state = State.AWAITING_RESPONSES;
-        } else if (budget.tryTake(bytes)) {
+        } else if ((runningRequests == 0 || mayPipeline()) && budget.tryTake(bytes)) {
             reserve(bytes);
-        } else {
-            state = State.AWAITING_BUDGET;
-            budget.takeWhenAvailable(bytes, () -> loop.execute(() -> granted(bytes)));
         }
+        return state == State.ADMITTED;
+    }
+
+    private void startWaiting() {
+        if (runningRequests > 0) {
+            state = State.AWAITING_RESPONSES;
+            return;
+        }
+        state = State.AWAITING_BUDGET;
+        int bytes = Math.min(nextBytes, MAX_RESERVED_BYTES);
+        ProduceTarget target = nextTarget;
+        budget.takeWhenAvailable(
+                bytes, target, inReserve -> loop.execute(() -> granted(bytes, inReserve ? target : null)));
     }
 
     /** A produce behind another kind of request could not start, and would hold its memory for as long as a long poll takes. */
@@ -141,9 +170,20 @@ final class ProduceAdmission implements FrameAdmission {
         return runningProduceBytes > 0 && aboveShare == null && !budget.isHalfUsed();
     }
 
-    private void granted(int bytes) {
+    private void leaveReserve() {
+        ProduceTarget target = placeInReserve;
+        if (target != null) {
+            placeInReserve = null;
+            budget.leaveReserve(target);
+        }
+    }
+
+    private void granted(int bytes, @Nullable ProduceTarget place) {
+        leaveReserve();
+        placeInReserve = place;
         if (closed) {
             budget.give(bytes);
+            leaveReserve();
         } else {
             reserve(bytes);
             adjustReading.run();
@@ -168,6 +208,9 @@ final class ProduceAdmission implements FrameAdmission {
     private void expireReservation() {
         timerSet = false;
         if (reservationIsOld) {
+            if (reservedBytes > 0) {
+                leaveReserve();
+            }
             releaseReservation();
         } else if (reservedBytes > 0) {
             reservationIsOld = true;

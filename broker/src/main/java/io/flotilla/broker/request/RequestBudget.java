@@ -1,20 +1,34 @@
 package io.flotilla.broker.request;
 
+import java.util.HashSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Bytes of requests in flight over all connections, and the connections that wait for some, in order. Thread-safe. */
+/**
+ * Bytes of requests in flight over all connections, and the connections that wait for some, in order. While the budget is exhausted, a
+ * reserve on top of it admits one produce at a time for each partition. A stalled partition thus takes one place in the reserve and
+ * keeps it, and a healthy one uses its place again and again. Thread-safe.
+ */
 @NullMarked
 final class RequestBudget {
     private static final int PARTITION_SHARES = 8;
 
-    private record Claim(long bytes, Runnable granted) {}
+    /** The reserve is the limit divided by this. */
+    private static final int RESERVE_DIVISOR = 4;
+
+    private record Claim(long bytes, @Nullable ProduceTarget target, Consumer<Boolean> granted) {}
 
     private final long limit;
     private final AtomicLong used = new AtomicLong();
     private final Queue<Claim> waiting = new ConcurrentLinkedQueue<>();
+
+    /** The partitions that have a produce in the reserve. Guarded by this. */
+    private final Set<ProduceTarget> inReserve = new HashSet<>();
 
     RequestBudget(long limit) {
         this.limit = limit;
@@ -34,16 +48,31 @@ final class RequestBudget {
         return true;
     }
 
-    /** Counts bytes as soon as any are left, after those who wait already. Then runs the task, on any thread. */
-    void takeWhenAvailable(long bytes, Runnable granted) {
-        waiting.add(new Claim(bytes, granted));
+    /**
+     * Counts bytes as soon as any are left, after those who wait already, or as soon as the target's place in the reserve is free.
+     *
+     * @param target null if unknown, which rules out the reserve
+     * @param granted runs on any thread. It gets whether the bytes took the place, which then needs a {@link #leaveReserve}
+     */
+    void takeWhenAvailable(long bytes, @Nullable ProduceTarget target, Consumer<Boolean> granted) {
+        waiting.add(new Claim(bytes, target, granted));
         // Bytes given back before the claim was added woke nobody.
         grant();
+        grantReserve();
+    }
+
+    synchronized void leaveReserve(ProduceTarget target) {
+        inReserve.remove(target);
+        grantReserve();
     }
 
     void give(long bytes) {
-        if (used.addAndGet(-bytes) < limit) {
+        long left = used.addAndGet(-bytes);
+        if (left < limit) {
             grant();
+        }
+        if (fitsReserve(left) && !fitsReserve(left + bytes)) {
+            grantReserve();
         }
     }
 
@@ -71,7 +100,25 @@ final class RequestBudget {
                 return;
             }
             take(next.bytes());
-            next.granted().run();
+            next.granted().accept(false);
+        }
+    }
+
+    private boolean fitsReserve(long bytes) {
+        return bytes - limit < limit / RESERVE_DIVISOR;
+    }
+
+    private synchronized void grantReserve() {
+        for (Claim claim : waiting) {
+            if (!fitsReserve(used.get())) {
+                return;
+            }
+            ProduceTarget target = claim.target();
+            if (target != null && !inReserve.contains(target) && waiting.remove(claim)) {
+                inReserve.add(target);
+                take(claim.bytes());
+                claim.granted().accept(true);
+            }
         }
     }
 }

@@ -5,7 +5,6 @@ import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.wire.frame.ApiKey;
-import java.util.function.IntSupplier;
 
 /**
  * Who asks, and how.
@@ -34,7 +33,7 @@ public record RequestContext(
         String listener,
         Principal principal,
         Permissions permissions,
-        IntSupplier maxFetchBytes) {
+        FetchMemory maxFetchBytes) {
 
     /** The context of a request that came through no listener for clients, from an anonymous sender. */
     public RequestContext(

@@ -29,7 +29,7 @@ final class DeadLetterMover {
     private final Replica replica;
     private final Window window;
     private final ShareServices services;
-    private final Runnable onFinished;
+    private final Runnable onChanged;
     private final Runnable onMovable;
 
     /** The letters that were refused alone, with the cause, in the order of their retries. Each holds a lock, which bounds them. */
@@ -54,37 +54,57 @@ final class DeadLetterMover {
     /**
      * Creates an idle mover.
      *
-     * @param onFinished runs when records in the window were finished
-     * @param onMovable runs when {@link #move} can go on although nothing was finished
+     * @param onChanged runs when the window has changed
+     * @param onMovable runs when {@link #move} or deliveries can go on although the window is the same
      */
     DeadLetterMover(
             String groupId,
             Replica replica,
             Window window,
             ShareServices services,
-            Runnable onFinished,
+            Runnable onChanged,
             Runnable onMovable) {
         this.groupId = groupId;
         this.replica = replica;
         this.window = window;
         this.services = services;
-        this.onFinished = onFinished;
+        this.onChanged = onChanged;
         this.onMovable = onMovable;
     }
 
-    /** Starts a write if records wait for one. */
+    /** Decides about the records that wait, once the metadata is current: a stale topic or delivery limit would lose them. */
     void move() {
-        List<DeadLetter> letters = writing || backingOff ? List.of() : next();
-        if (letters.isEmpty()) {
+        if (writing || backingOff) {
             return;
         }
-        Delivery config = services.configs().apply(groupId);
-        if (config.deadLetterTopic().isEmpty()) {
-            skipOnceConfirmed(letters);
+        List<DeadLetter> letters = next();
+        List<Span> atLimit = window.spans().stream()
+                .filter(span -> span.status().isAtLimit())
+                .toList();
+        if (letters.isEmpty() && atLimit.isEmpty()) {
             return;
+        }
+        writing = true;
+        Futures.then(services.refreshed().get(), replica.loop(), current -> confirmed(letters, atLimit), cause -> {
+            window.setConfigUnconfirmed(true);
+            backOff("cannot confirm its dead-letter topic and delivery limit: " + cause.getMessage());
+            onMovable.run();
+        });
+    }
+
+    private void confirmed(List<DeadLetter> letters, List<Span> atLimit) {
+        window.setConfigUnconfirmed(false);
+        Delivery config = services.configs().apply(groupId);
+        atLimit.forEach(span -> window.update(span.first(), span.last(), part -> applyLimit(part, config)));
+        if (letters.isEmpty() || config.deadLetterTopic().isEmpty()) {
+            writing = false;
+            finish(letters);
+            return;
+        }
+        if (!atLimit.isEmpty()) {
+            onChanged.run();
         }
         String topic = config.deadLetterTopic().get();
-        writing = true;
         Futures.then(
                 services.deadLetters().write(groupId, replica, letters, topic, config.deadLetterCopiesRecord()),
                 replica.loop(),
@@ -96,21 +116,12 @@ final class DeadLetterMover {
                 cause -> failed(topic, letters, cause));
     }
 
-    /** Stale metadata may lack a dead-letter topic that was set before these records were rejected. */
-    private void skipOnceConfirmed(List<DeadLetter> letters) {
-        writing = true;
-        Futures.then(
-                services.refreshed().get(),
-                replica.loop(),
-                current -> {
-                    writing = false;
-                    if (services.configs().apply(groupId).deadLetterTopic().isEmpty()) {
-                        finish(letters);
-                    } else {
-                        onMovable.run();
-                    }
-                },
-                cause -> backOff("cannot confirm that it has no dead-letter topic: " + cause.getMessage()));
+    private Status applyLimit(Span span, Delivery config) {
+        if (span.status().deliveries() < config.deliveryLimit()) {
+            return span.status().unlocked(State.AVAILABLE);
+        }
+        services.metrics().exhausted().add(span.size());
+        return config.deadLetterTopic().isPresent() ? span.status().unlocked(State.EXHAUSTED) : Status.FINISHED;
     }
 
     /** Retries after a failure. */
@@ -163,7 +174,7 @@ final class DeadLetterMover {
             retryDue |= refused.remove(letter) != null;
             window.update(letter.offset(), letter.offset(), span -> Status.FINISHED);
         }
-        onFinished.run();
+        onChanged.run();
     }
 
     private void failed(String topic, List<DeadLetter> letters, Throwable cause) {

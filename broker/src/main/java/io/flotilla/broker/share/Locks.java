@@ -81,10 +81,9 @@ final class Locks {
                 .orElse(Long.MAX_VALUE);
     }
 
-    private Status retry(Span span, Delivery config) {
-        return span.status().deliveries() < config.deliveryLimit()
-                ? span.status().unlocked(State.AVAILABLE)
-                : counted(metrics.exhausted(), span, span.status().unlocked(State.EXHAUSTED));
+    private static Status retry(Span span, Delivery config) {
+        return span.status()
+                .unlocked(span.status().deliveries() < config.deliveryLimit() ? State.AVAILABLE : State.AT_LIMIT);
     }
 
     private static Status counted(Counter counter, Span span, Status next) {

@@ -20,6 +20,8 @@ record Status(State state, int deliveries, long cohort, String member, long dead
     enum State {
         AVAILABLE(DeliveryState.AVAILABLE),
         ACQUIRED(DeliveryState.AVAILABLE),
+        /** Out of deliveries by a limit that may be stale. It is stored as available, because archiving is final. */
+        AT_LIMIT(DeliveryState.AVAILABLE),
         /** Waits for the dead-letter topic because a consumer rejected it. */
         REJECTED(DeliveryState.ARCHIVING),
         /** Waits for the dead-letter topic because it ran out of deliveries. */
@@ -54,6 +56,15 @@ record Status(State state, int deliveries, long cohort, String member, long dead
 
     boolean isDeadLetter() {
         return state.stored() == DeliveryState.ARCHIVING && storage == Storage.COMMITTED;
+    }
+
+    boolean isAtLimit() {
+        return state == State.AT_LIMIT && storage == Storage.COMMITTED;
+    }
+
+    /** Whether the group's configuration decides what happens next. */
+    boolean isUndeliverable() {
+        return state == State.AT_LIMIT || state.stored() == DeliveryState.ARCHIVING;
     }
 
     boolean isHeldBy(String memberId) {

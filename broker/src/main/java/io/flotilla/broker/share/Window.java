@@ -16,11 +16,15 @@ import org.jspecify.annotations.Nullable;
  * Its size depends on the number of ranges, never on the number of offsets. Not thread-safe.
  */
 final class Window {
+    /** Keeps the stored state small. */
+    private static final int MAX_UNCONFIRMED = 10_000;
+
     /** By first offset. They cover start to end without a hole, neighbours differ, and the first is not finished. */
     private final TreeMap<Long, Span> spans = new TreeMap<>();
 
     private long start;
     private long end;
+    private boolean configUnconfirmed;
 
     /** Restores a stored state, which does not say why a record waits for the dead-letter topic; the delivery limit tells. */
     Window(ShareState stored, int deliveryLimit) {
@@ -30,7 +34,11 @@ final class Window {
             int deliveries = range.deliveryCount();
             Status status =
                     switch (range.state()) {
-                        case AVAILABLE -> Status.stored(State.AVAILABLE, deliveries, range.size());
+                        case AVAILABLE ->
+                            Status.stored(
+                                    deliveries < deliveryLimit ? State.AVAILABLE : State.AT_LIMIT,
+                                    deliveries,
+                                    range.size());
                         case ARCHIVING ->
                             Status.stored(deliveries < deliveryLimit ? State.REJECTED : State.EXHAUSTED, deliveries, 0);
                         case ACKNOWLEDGED, ARCHIVED -> Status.FINISHED;
@@ -64,10 +72,17 @@ final class Window {
     /** Counts the records that use up a lock. Finished ones do not, so one slow record does not stall those behind it. */
     long unfinished() {
         long count = 0;
+        long undeliverable = 0;
         for (Span span : spans.values()) {
             count += span.status().state() == State.FINISHED ? 0 : span.size();
+            undeliverable += span.status().isUndeliverable() ? span.size() : 0;
         }
-        return count;
+        return configUnconfirmed ? count - Math.min(undeliverable, MAX_UNCONFIRMED) : count;
+    }
+
+    /** While set, undeliverable records use no lock, up to a bound, so that deliveries go on without a metadata leader. */
+    void setConfigUnconfirmed(boolean unconfirmed) {
+        configUnconfirmed = unconfirmed;
     }
 
     /** Returns the first offsets in a range that a member may acquire, or null. */

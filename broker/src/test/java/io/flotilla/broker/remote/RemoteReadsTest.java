@@ -258,15 +258,74 @@ class RemoteReadsTest {
             }
         }
         loop.run();
-        assertThat(store.freeThreads()).isPositive();
+        assertServed(healthy);
+    }
 
+    @Test
+    void elevenPartitionsWhoseDownloadsHangLeaveConnectionsToOthers() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        long busy = addPartition(12);
+        List<Long> stuck = addPartitions(10);
+        long healthy = addPartition(1);
+        advance(busy);
+        loop.run();
+        store.hang(true);
+        for (long reader = busy; reader < busy + 12; reader++) {
+            advance(reader);
+        }
+        stuck.forEach(this::advance);
+        loop.run();
+        assertServed(healthy);
+    }
+
+    @Test
+    void partitionsThatHaveHungRetryOnTheSharedConnectionsAndRecover() throws IOException {
+        reads = store.reads(BUFFER_OF_32_CHUNKS, new Metrics());
+        List<Long> stuck = addPartitions(40);
+        long healthy = addPartition(1);
+        store.hang(true);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            stuck.forEach(this::advance);
+            loop.advance(60_000);
+            while (store.hanging() > 0) {
+                store.finish(0);
+            }
+            loop.advance(2_000);
+        }
+        stuck.forEach(this::advance);
+        loop.run();
+        assertServed(healthy);
+
+        store.hang(false);
+        while (store.hanging() > 0) {
+            store.finish(0);
+        }
+        loop.run();
+        store.hang(true);
+        stuck.forEach(this::advance);
+        loop.run();
+        assertThat(store.hanging()).as("each has its own connection again").isGreaterThan(THREADS);
+    }
+
+    private List<Long> addPartitions(int count) throws IOException {
+        List<Long> firstOffsets = new ArrayList<>();
+        for (int partition = 0; partition < count; partition++) {
+            firstOffsets.add(addPartition(1));
+        }
+        return firstOffsets;
+    }
+
+    /** Reads a record that needs an index and a chunk, while all other downloads hang. */
+    private void assertServed(long offset) {
+        assertThat(store.freeThreads()).isPositive();
         int hanging = store.hanging();
         for (int round = 0; round < 2; round++) {
-            advance(healthy);
+            advance(offset);
             loop.run();
             store.finish(hanging);
+            loop.run();
         }
-        assertThat(advance(healthy)).isEqualTo(healthy + 1);
+        assertThat(advance(offset)).isEqualTo(offset + 1);
     }
 
     @Test

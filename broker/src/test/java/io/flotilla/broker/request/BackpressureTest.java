@@ -179,6 +179,17 @@ class BackpressureTest extends DispatcherFixture {
         assertThat(maxBytesOfAnotherFetch()).isEqualTo(Integer.MAX_VALUE);
     }
 
+    @Test
+    void fetchesShrinkWhileAnotherHoldsItsRecords() {
+        client.request(FetchRequest.builder().build(), 12, 1);
+        fetches.asked(0).context().maxFetchBytes().hold(20_000);
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(UnsentResponses.SMALL_FETCH_BYTES);
+        client.drop();
+        fetches.answer(0, fetched(0));
+        loop.run();
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(Integer.MAX_VALUE);
+    }
+
     private static FetchResponse fetched(int bytes) {
         FetchResponse.Partition partition = FetchResponse.Partition.builder()
                 .records(Unpooled.wrappedBuffer(new byte[bytes]))

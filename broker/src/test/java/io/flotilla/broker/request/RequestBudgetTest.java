@@ -15,15 +15,30 @@ class RequestBudgetTest {
     void nobodyWaitsForBytesThatAreThereAlready() {
         budget.take(10);
         budget.give(10);
-        budget.takeWhenAvailable(1, () -> woken.add("a"));
+        budget.takeWhenAvailable(1, null, inReserve -> woken.add("a"));
         assertThat(woken).containsExactly("a");
+    }
+
+    @Test
+    void theReserveTakesOneProduceOfEachPartitionUntilItIsFull() {
+        RequestBudget large = new RequestBudget(100);
+        large.take(100);
+        for (String topic : List.of("a", "a", "b", "c", "d")) {
+            large.takeWhenAvailable(10, new ProduceTarget(topic, 0), inReserve -> woken.add(topic));
+        }
+        assertThat(woken).containsExactly("a", "b", "c");
+        large.give(10);
+        assertThat(woken).containsExactly("a", "b", "c", "d");
+        large.give(10);
+        large.leaveReserve(new ProduceTarget("a", 0));
+        assertThat(woken).containsExactly("a", "b", "c", "d", "a");
     }
 
     @Test
     void whoUsesUpWhatIsLeftLeavesTheOthersWaitingForMore() {
         budget.take(10);
-        budget.takeWhenAvailable(10, () -> woken.add("a"));
-        budget.takeWhenAvailable(1, () -> woken.add("b"));
+        budget.takeWhenAvailable(10, null, inReserve -> woken.add("a"));
+        budget.takeWhenAvailable(1, null, inReserve -> woken.add("b"));
         budget.give(1);
         assertThat(woken).containsExactly("a");
         budget.give(10);

@@ -37,6 +37,7 @@ public final class TestClient {
     private final TestLoop loop;
     private final long connection = CONNECTIONS.incrementAndGet();
     private int maxFetchBytes = Integer.MAX_VALUE;
+    private FetchMemory fetchMemory = () -> maxFetchBytes;
 
     /** A client whose connection shares the loop of the partitions. */
     public TestClient(TestCluster cluster) {
@@ -57,6 +58,11 @@ public final class TestClient {
     /** Sets how many bytes of records the broker has memory for in a response, also for fetches that wait. */
     public void setMaxFetchBytes(int bytes) {
         maxFetchBytes = bytes;
+    }
+
+    /** Replaces the memory for responses, for requests that start from now on. */
+    public void setFetchMemory(FetchMemory memory) {
+        fetchMemory = memory;
     }
 
     /** The metadata as all brokers know it. */
@@ -131,7 +137,7 @@ public final class TestClient {
                 "",
                 Principal.ANONYMOUS,
                 Permissions.ALL,
-                () -> maxFetchBytes);
+                fetchMemory);
         Q request = (Q) handler.api().readRequest(body, version);
         return handler.attempt(context, request)
                 .exceptionallyCompose(thrown -> Route.cause(thrown) instanceof ApiException expected

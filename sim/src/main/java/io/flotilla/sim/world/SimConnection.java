@@ -8,7 +8,6 @@ import io.flotilla.broker.env.FrameAdmission;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -175,9 +174,7 @@ final class SimConnection implements Connection {
     }
 
     private boolean admits(byte[] frame) {
-        return closed
-                || frame.length < Short.BYTES
-                || admission.admits(frame.length, ByteBuffer.wrap(frame).getShort());
+        return closed || frame.length < Short.BYTES || admission.admits(frame.length, Unpooled.wrappedBuffer(frame), 0);
     }
 
     void opened() {

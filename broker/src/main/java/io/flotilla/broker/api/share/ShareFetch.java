@@ -6,12 +6,14 @@ import io.flotilla.broker.api.share.ShareSessions.Session;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.share.AcknowledgeResult;
 import io.flotilla.broker.share.Acquired;
 import io.flotilla.broker.share.Demand;
 import io.flotilla.broker.share.SharePartitions;
+import io.flotilla.log.fs.FileBytes;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ final class ShareFetch {
     private final SharePartitions partitions;
     private final Session session;
     private final Limits limits;
-    private final IntSupplier memory;
+    private final FetchMemory memory;
     private final List<Part> parts = new ArrayList<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final List<EventLoop.Timer> timers = new ArrayList<>(2);
@@ -170,6 +171,9 @@ final class ShareFetch {
         if (outcome instanceof Acquired.Records records) {
             count += records.count();
             bytes += records.batches().readableBytes();
+            // Locked records cannot be read again with a lower limit, as a Fetch does, so they count at once.
+            memory.hold(
+                    FileBytes.areIn(records.batches()) ? 0 : records.batches().readableBytes());
         }
         if (outcome != Acquired.Later.READING || ++part.reads > MAX_READS) {
             askFrom(index + 1);

@@ -180,7 +180,8 @@ public final class BrokerProperties {
             .reading("-1", null)
             .byDefault("268435456")
             .doc("Bytes of requests kept in memory until they are answered, as those with records are, over all"
-                    + " connections; while above it, produces beyond 64 KiB a connection wait. Unless set, at most a quarter of the heap's size."
+                    + " connections; while above it, produces beyond 64 KiB a connection wait, except one for each partition, within a quarter more."
+                    + " Unless set, at most a quarter of the heap's size."
                     + " Kafka's default is no limit.");
 
     public static final Property<Integer> FETCH_MAX_BYTES = Property.integer("fetch.max.bytes")

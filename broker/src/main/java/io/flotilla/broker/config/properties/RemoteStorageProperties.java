@@ -63,7 +63,7 @@ public final class RemoteStorageProperties {
     public static final Property<Integer> READER_THREADS = Property.integer("remote.log.reader.threads")
             .range(1, 1_000)
             .byDefault("10")
-            .doc("Downloads from the object store that partitions share, each on one connection. As many again are"
+            .doc("Downloads from the object store that partitions share, each on one connection. Twice as many are"
                     + " kept for partitions that have no download running.");
 
     public static final Property<Long> READ_BUFFER_BYTES = Property.longInteger("remote.storage.read.buffer.bytes")

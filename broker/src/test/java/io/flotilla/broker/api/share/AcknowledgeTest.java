@@ -7,6 +7,7 @@ import static io.flotilla.broker.share.Acknowledgement.Type.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.share.MemoryStateStore.Fate;
+import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.share.deadletter.DeadLetter;
 import io.flotilla.broker.share.state.ShareKey;
 import io.flotilla.broker.share.state.ShareState;
@@ -218,6 +219,56 @@ final class AcknowledgeTest extends ShareFixture {
         assertThat(deadLetters).containsExactly(new DeadLetter(0, 1, true), new DeadLetter(1, 2, false));
     }
 
+    @Test
+    void aLeaderWithStaleMetadataWritesNoLetterToAFormerTopic() {
+        config.put("errors.deadletterqueue.topic.name", "dlq.old");
+        unseenConfig.put("errors.deadletterqueue.topic.name", "dlq.new");
+        holding(1).acknowledge(0, 0, REJECT);
+        cluster.await(() -> store.state(KEY).startOffset() == 1);
+        assertThat(deadLetterTopics).containsExactly("dlq.new");
+    }
+
+    @Test
+    void aStaleDeliveryLimitDiscardsNoRecordEvenAcrossAFailover() {
+        config.put("share.delivery.count.limit", "2");
+        unseenConfig.put("share.delivery.count.limit", "5");
+        metadataUnreachable = true;
+        Member member = holding(1);
+        member.acknowledge(0, 0, RELEASE);
+        assertThat(member.fetch()).containsExactly("0-0#2");
+        member.acknowledge(0, 0, RELEASE);
+        produce(1);
+        assertThat(member.fetch()).containsExactly("1-1#1");
+        member.acknowledge(1, 1, REJECT);
+
+        int next = leader % 3 + 1;
+        cluster.transfer(leader, next);
+        Member successor = new Member(next);
+        assertThat(successor.fetch()).isEmpty();
+        metadataUnreachable = false;
+        cluster.loop.advance(2_000);
+        assertThat(successor.fetch()).as("the rejected record stays away").containsExactly("0-0#3");
+    }
+
+    @Test
+    void withoutAMetadataLeaderRejectedRecordsStopNoDeliveriesUpToABound() {
+        config.put("share.partition.max.record.locks", "100");
+        metadataUnreachable = true;
+        Member member = holding(100);
+        member.acknowledge(0, 99, REJECT);
+        for (int first = 100; first < 10_100; first += 100) {
+            produce(100);
+            assertThat(member.fetch()).containsExactly(first + "-" + (first + 99) + "#1");
+            member.acknowledge(first, first + 99, REJECT);
+        }
+        produce(1);
+        assertThat(member.fetch()).isEmpty();
+
+        metadataUnreachable = false;
+        cluster.await(() -> store.state(KEY).startOffset() == 10_100);
+        assertThat(member.fetch()).containsExactly("10100-10100#1");
+    }
+
     private Map<ShareKey, String> blocked() {
         return broker(leader).partitions().blocked();
     }
@@ -233,6 +284,37 @@ final class AcknowledgeTest extends ShareFixture {
         holder.acknowledge(0, 2, RELEASE);
         cluster.await(waiting::isDone);
         assertThat(ranges(waiting)).containsExactly("0-0#2");
+    }
+
+    @Test
+    void recordsCountAgainstTheMemoryForResponsesAsSoonAsAFetchHasThem() {
+        Member first = holding(1);
+        Member second = new Member();
+        assertThat(second.fetch()).isEmpty();
+        int[] held = {0};
+        FetchMemory memory = new FetchMemory() {
+            @Override
+            public int getAsInt() {
+                return held[0] == 0 ? Integer.MAX_VALUE : 1;
+            }
+
+            @Override
+            public void hold(int bytes) {
+                held[0] += bytes;
+            }
+        };
+        first.client.setFetchMemory(memory);
+        second.client.setFetchMemory(memory);
+        produce(1, 1, 1, 1);
+        first.maxRecords = 2;
+        store.hold();
+        var unsent = first.send(first.request(new ShareFetchRequest.AcknowledgementBatch(0, 0, List.of((byte) 1))));
+        assertThat(second.fetch()).containsExactly("3-3#1");
+
+        assertThat(unsent).isNotDone();
+        store.resume(Fate.COMMITTED);
+        cluster.await(unsent::isDone);
+        assertThat(ranges(unsent)).containsExactly("1-2#1");
     }
 
     @Test

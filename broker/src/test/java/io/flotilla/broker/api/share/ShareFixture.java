@@ -67,6 +67,7 @@ abstract class ShareFixture {
     final ShareMetrics metrics = ShareMetrics.in(new Metrics());
     final Map<String, String> config = new HashMap<>(Map.of("share.auto.offset.reset", "earliest"));
     final List<DeadLetter> deadLetters = new ArrayList<>();
+    final Set<String> deadLetterTopics = new HashSet<>();
     final Set<Long> refusedLetters = new HashSet<>();
     /** Committed settings that the brokers have not applied yet. */
     final Map<String, String> unseenConfig = new HashMap<>();
@@ -96,7 +97,7 @@ abstract class ShareFixture {
                     group -> GroupConfig.of(config, new ConfigLayers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>()))
                             .delivery(),
                     this::refreshMetadata,
-                    (group, source, letters, topic, copy) -> writeDeadLetters(letters),
+                    (group, source, letters, topic, copy) -> writeDeadLetters(letters, topic),
                     cluster.loop,
                     cluster.loop,
                     metrics,
@@ -120,7 +121,7 @@ abstract class ShareFixture {
         return CompletableFuture.completedFuture(null);
     }
 
-    private CompletionStage<Integer> writeDeadLetters(List<DeadLetter> letters) {
+    private CompletionStage<Integer> writeDeadLetters(List<DeadLetter> letters, String topic) {
         if (deadLettersFail) {
             return CompletableFuture.failedFuture(new IllegalStateException("no leader"));
         }
@@ -128,6 +129,7 @@ abstract class ShareFixture {
             return CompletableFuture.failedFuture(new LetterRefusedException("too large"));
         }
         deadLetters.add(letters.get(0));
+        deadLetterTopics.add(topic);
         return CompletableFuture.completedFuture(1);
     }
 
