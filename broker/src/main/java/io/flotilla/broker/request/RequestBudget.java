@@ -1,8 +1,8 @@
 package io.flotilla.broker.request;
 
-import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -27,8 +27,8 @@ final class RequestBudget {
     private final AtomicLong used = new AtomicLong();
     private final Queue<Claim> waiting = new ConcurrentLinkedQueue<>();
 
-    /** The partitions that have a produce in the reserve. Guarded by this. */
-    private final Set<ProduceTarget> inReserve = new HashSet<>();
+    /** The partitions that have a produce in the reserve. */
+    private final Set<ProduceTarget> inReserve = ConcurrentHashMap.newKeySet();
 
     RequestBudget(long limit) {
         this.limit = limit;
@@ -61,7 +61,7 @@ final class RequestBudget {
         grantReserve();
     }
 
-    synchronized void leaveReserve(ProduceTarget target) {
+    void leaveReserve(ProduceTarget target) {
         inReserve.remove(target);
         grantReserve();
     }
@@ -108,17 +108,22 @@ final class RequestBudget {
         return bytes - limit < limit / RESERVE_DIVISOR;
     }
 
-    private synchronized void grantReserve() {
+    private void grantReserve() {
         for (Claim claim : waiting) {
             if (!fitsReserve(used.get())) {
                 return;
             }
             ProduceTarget target = claim.target();
-            if (target != null && !inReserve.contains(target) && waiting.remove(claim)) {
-                inReserve.add(target);
-                take(claim.bytes());
-                claim.granted().accept(true);
+            if (target == null || inReserve.contains(target) || !inReserve.add(target)) {
+                continue;
             }
+            if (!waiting.remove(claim)) {
+                // Another thread granted the claim, and may have passed over others because this place was taken.
+                leaveReserve(target);
+                return;
+            }
+            take(claim.bytes());
+            claim.granted().accept(true);
         }
     }
 }
