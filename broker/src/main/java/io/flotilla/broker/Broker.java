@@ -23,6 +23,7 @@ import io.flotilla.broker.features.ListenerComponent;
 import io.flotilla.broker.features.LogDirComponent;
 import io.flotilla.broker.features.MaintenanceComponent;
 import io.flotilla.broker.features.MetricsComponent;
+import io.flotilla.broker.features.MirrorComponent;
 import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.features.QuotaComponent;
 import io.flotilla.broker.features.RecordsComponent;
@@ -137,6 +138,7 @@ public final class Broker {
         TierComponent tier = new TierComponent(parts, controller.leader());
         all.add(tier);
         all.add(new RestoreComponent(parts, controller.leader(), groups.coordinators(), tier.services()));
+        all.add(new MirrorComponent(parts, link -> null));
         all.add(new MetricsComponent(parts, groups, shareState.offsets()));
         all.addAll(optional.create(parts));
         all.add(listener);

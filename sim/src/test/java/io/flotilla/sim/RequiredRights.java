@@ -40,6 +40,7 @@ import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeRemoteRequest;
@@ -665,6 +666,10 @@ final class RequiredRights {
                 row(
                         "DescribeRemote",
                         (topic, version) -> DescribeRemoteRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "DescribeMirrors",
+                        (topic, version) -> DescribeMirrorsRequest.builder().build(),
                         cluster(DESCRIBE)),
                 row(
                         "Rebalance",

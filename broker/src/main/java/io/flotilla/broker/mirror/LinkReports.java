@@ -1,0 +1,25 @@
+package io.flotilla.broker.mirror;
+
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the broker that follows a link's topics, groups and ACLs knows of it. Any thread. */
+public interface LinkReports {
+    /** Returns null unless this broker coordinates the link. */
+    @Nullable
+    Report report(String link);
+
+    /**
+     * The link-level fields of DescribeMirrors.
+     *
+     * @param problem why the coordinator cannot follow the source, and what to do
+     * @param lastSyncMs when it last did, in milliseconds since the epoch, or -1
+     * @param notices what it does not copy
+     */
+    record Report(
+            @Nullable String problem,
+            long lastSyncMs,
+            int copiedGroups,
+            List<DescribeMirrorsResponse.Notice> notices) {}
+}
