@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
+import io.flotilla.log.mirror.MirrorHistory;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.ReadResult;
@@ -50,6 +51,11 @@ public abstract class LogView {
     /** The objects that hold this partition's records in the object store, by committed entries. */
     public Manifest manifest() {
         return state.manifest().committed();
+    }
+
+    /** Whose copy this log is or was; {@link #append} keeps it up to date. */
+    public MirrorHistory mirror() {
+        return state.mirror();
     }
 
     /** Offset the next record will get. Below the log start offset while a follower catches up after a snapshot. */

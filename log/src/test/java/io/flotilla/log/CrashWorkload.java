@@ -11,6 +11,7 @@ import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
+import io.flotilla.log.mirror.MirrorHistory;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.DamagedLogException;
@@ -322,7 +323,8 @@ final class CrashWorkload {
                         List.of(new Configuration(0, new byte[] {42})),
                         new ProducerState(),
                         CompactionMarks.NONE,
-                        Manifest.EMPTY)
+                        Manifest.EMPTY,
+                        new MirrorHistory())
                 .encode());
         versions.add(model.copy());
         model.clear();

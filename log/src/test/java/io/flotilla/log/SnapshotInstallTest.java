@@ -7,6 +7,7 @@ import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
+import io.flotilla.log.mirror.MirrorHistory;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.LogSnapshot;
 import io.flotilla.log.model.ReadResult;
@@ -267,7 +268,8 @@ class SnapshotInstallTest {
                         List.of(new Configuration(0, new byte[] {42})),
                         new ProducerState(),
                         CompactionMarks.NONE,
-                        Manifest.EMPTY)
+                        Manifest.EMPTY,
+                        new MirrorHistory())
                 .encode();
     }
 }

@@ -198,7 +198,7 @@ public final class Replicas {
         applied = image;
         beginning = Beginning.of(nodeId, image, deletedUntil);
         for (TopicInfo topic : image.topics()) {
-            apply(new Wanted(topic, configs.apply(topic, image)));
+            apply(new Wanted(topic, configs.apply(topic, image), image.mirrors().topic(topic.id())));
         }
         obstacles.removeIf(id -> !slots.contains(id) && !isWanted(id));
     }
@@ -253,7 +253,10 @@ public final class Replicas {
     private void pass(Wanted now, PartitionId id, Replica replica) {
         reconfigure(replica, now.config());
         Goal goal = Goal.of(now.assignment(id));
-        replica.loop().execute(() -> replica.want(goal));
+        replica.loop().execute(() -> {
+            replica.mirror().assign(now.mirror());
+            replica.want(goal);
+        });
     }
 
     private void reconfigure(Replica replica, TopicConfig config) {
@@ -303,6 +306,11 @@ public final class Replicas {
     private void opened(PartitionId id, Replica replica) {
         replica.onBeginAnew(why -> loop.execute(() -> beginAnew(id, replica, why)));
         replica.onFailedAlone(why -> loop.execute(() -> reopen(id, replica, why)));
+        Wanted known = wanted.of(id);
+        if (known != null) {
+            // Before any producer can find it.
+            replica.mirror().assign(known.mirror());
+        }
         open.put(id, replica);
         obstacles.remove(id);
         // The topic may have changed meanwhile.

@@ -3,6 +3,7 @@ package io.flotilla.broker.lifecycle;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import java.util.Map;
@@ -11,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The topics as the last image of the metadata had them, with their settings here. Changed on one loop, looked at by any thread. */
 final class WantedTopics {
-    /** A topic and the settings that it has on this broker. */
-    record Wanted(TopicInfo topic, TopicConfig config) {
+    /** A topic and the settings that it has on this broker; {@code mirror} is null if it never was one. */
+    record Wanted(TopicInfo topic, TopicConfig config, MirrorTopic mirror) {
         Assignment assignment(PartitionId id) {
             return topic.assignments().get(id.partition());
         }

@@ -77,6 +77,7 @@ final class GroupEvents implements GroupListener {
         boolean lost = role == Role.LEADER && (newRole != Role.LEADER || anotherTerm);
         if (newRole == Role.LEADER && (role != Role.LEADER || anotherTerm)) {
             shard.metrics().elections.increment();
+            replica.mirror().elected();
         }
         // A follower with a leader becomes a candidate only in a transfer: other elections begin with a pre-vote.
         if (role == Role.FOLLOWER && replica.leaderId != RaftCore.NO_NODE && newRole == Role.CANDIDATE) {
@@ -195,6 +196,7 @@ final class GroupEvents implements GroupListener {
         }
         replica.leading = leading;
         reconciler.lead(leading);
+        replica.mirror().reportChange();
         for (ReplicaListener listener : listeners) {
             if (leading) {
                 listener.leading(replica);

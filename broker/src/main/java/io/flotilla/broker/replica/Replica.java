@@ -45,6 +45,7 @@ public final class Replica extends ReplicaView {
     private final Backlog backlog;
     private final TransactionChecks transactions;
     private final Appender appender;
+    private final ReplicaMirror mirror;
     private final ReplicaWrites writes;
     private final ReplicaReads reads;
     private final ReplicaWaiters waiters;
@@ -80,6 +81,7 @@ public final class Replica extends ReplicaView {
         this.backlog = new Backlog(this, shard, log);
         this.transactions = new TransactionChecks(this, log, backlog, rules);
         this.appender = new Appender(this, shard, log, backlog, transactions, rules);
+        this.mirror = new ReplicaMirror(this, shard, log, backlog, appender.commits());
         this.deletion = new RecordDeletion(this, log, appender, shard.clock());
         this.rules = rules;
         this.reads = new ReplicaReads(this, log, shard, rules);
@@ -158,6 +160,11 @@ public final class Replica extends ReplicaView {
     @Override
     public PartitionTransactions transactions() {
         return transactions;
+    }
+
+    /** Closes a mirror to writes, and appends what its source holds. */
+    public ReplicaMirror mirror() {
+        return mirror;
     }
 
     MinInSync minInSync() {

@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.mirror.MirrorCodec;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.LogSnapshot;
 import io.flotilla.log.model.ReadResult;
@@ -244,6 +245,10 @@ public final class ReplicaStorage implements GroupStorage {
             case MANIFEST -> {
                 // Refused here, before the log has changed, if it is malformed.
                 ManifestCodec.decode(entry.value());
+                yield EntryRef.single(index, term, EntryKind.CONTROL, size);
+            }
+            case MIRROR -> {
+                MirrorCodec.decode(entry.value());
                 yield EntryRef.single(index, term, EntryKind.CONTROL, size);
             }
             case VOTERS -> EntryRef.configuration(index, term, ConfigurationCodec.read(entry.value()), size);

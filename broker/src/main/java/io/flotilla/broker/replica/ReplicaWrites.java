@@ -85,11 +85,9 @@ public final class ReplicaWrites {
             TransactionMarker marker, int transactionVersion, long deadlineNanos, Consumer<ProduceResult> done) {
         ByteBuf batch = marker.toBatch(ReplicaStorage.HEAP, clock.millis());
         LongConsumer append = waitedNanos -> {
-            ErrorCode error = replica.isElected()
-                    ? transactions.checkNextMarker(marker, transactionVersion)
-                    : replica.unavailable();
+            ErrorCode error = replica.isElected() ? checkNextMarker(marker, transactionVersion) : replica.unavailable();
             if (error == ErrorCode.NONE) {
-                appendOrRefuse(batch, null, Acks.MAJORITY, deadlineNanos + waitedNanos, done);
+                appender.produce(batch, replica.config(), null, Acks.MAJORITY, deadlineNanos + waitedNanos, done);
             } else {
                 batch.release();
                 done.accept(ProduceResult.failed(error, null));
@@ -100,6 +98,12 @@ public final class ReplicaWrites {
         } else {
             append.accept(0);
         }
+    }
+
+    private ErrorCode checkNextMarker(TransactionMarker marker, int transactionVersion) {
+        return replica.mirror().refusesMarker(marker.producerId())
+                ? ReplicaMirror.READ_ONLY
+                : transactions.checkNextMarker(marker, transactionVersion);
     }
 
     /** Appends a state machine's batch; see {@link Replica#append}. */
@@ -167,18 +171,20 @@ public final class ReplicaWrites {
                 acks == Acks.ALL ? minInSync.afterCopies(batch, deadlineNanos, done) : done);
     }
 
-    /** Appends if this replica still leads; {@code guard} is null for the broker's own batches. */
+    /** Appends if this replica still leads and is no mirror; {@code guard} is null for the broker's own batches. */
     private void appendOrRefuse(
             ByteBuf batch,
             @Nullable VerificationGuard guard,
             Acks acks,
             long deadlineNanos,
             Consumer<ProduceResult> done) {
-        if (replica.isElected()) {
+        ProduceResult refusal =
+                replica.isElected() ? replica.mirror().refusal() : ProduceResult.failed(replica.unavailable(), null);
+        if (refusal == null) {
             appender.produce(batch, replica.config(), guard, acks, deadlineNanos, done);
         } else {
             batch.release();
-            done.accept(ProduceResult.failed(replica.unavailable(), null));
+            done.accept(refusal);
         }
     }
 }

@@ -47,6 +47,16 @@ public class ServingRules {
         return stable;
     }
 
+    /** A promotion forgets the source's producers: a local one with the same id would have its batches taken for duplicates. */
+    public boolean clearsProducersAtPromotion() {
+        return true;
+    }
+
+    /** A mirror stops once its source no longer has what was copied: the same offsets would name other records. */
+    public boolean stopsAtDivergence() {
+        return true;
+    }
+
     /** Where share partitions write: an acknowledgement is answered once this store has committed it. */
     public ShareStateStore shareStore(ShareStateStore store) {
         return store;

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,9 @@ public final class Shard {
 
     /** Set from any thread. */
     volatile BooleanSupplier budgetExhausted = () -> false;
+
+    /** Set from any thread; see {@link Shards#watchMirrors}. */
+    volatile Consumer<Replica> mirrorChanged = replica -> {};
 
     /** Told what other brokers must know of a replica. Any thread. */
     interface LeaderSink {

@@ -31,6 +31,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,6 +124,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     /** While the supplier returns true, stalled partitions give request memory back early. It is called on every loop. */
     public void watchRequestBudget(BooleanSupplier exhausted) {
         shards.forEach(shard -> shard.budgetExhausted = exhausted);
+    }
+
+    /** The watcher gets a mirror's replica, on its loop, after its leadership or its topic's mirror record may have changed. */
+    public void watchMirrors(Consumer<Replica> watcher) {
+        shards.forEach(shard -> shard.mirrorChanged = watcher);
     }
 
     /** Begins to beat and to listen. */

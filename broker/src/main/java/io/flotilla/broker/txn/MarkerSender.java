@@ -185,7 +185,10 @@ public final class MarkerSender implements TransactionServices.Markers {
                 for (WriteTxnMarkersResponse.Partition partition : topic.partitions()) {
                     ErrorCode error = ErrorCode.of(partition.errorCode());
                     // A partition that has seen a later epoch of the producer is past this transaction.
-                    if (error == ErrorCode.NONE || error == ErrorCode.INVALID_PRODUCER_EPOCH) {
+                    // A mirror refuses by policy, and took none of the transaction's records either.
+                    if (error == ErrorCode.NONE
+                            || error == ErrorCode.INVALID_PRODUCER_EPOCH
+                            || error == ErrorCode.POLICY_VIOLATION) {
                         job.written();
                     } else {
                         refused.computeIfAbsent(error, key -> new ArrayList<>())

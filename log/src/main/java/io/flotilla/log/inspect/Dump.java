@@ -12,6 +12,7 @@ import io.flotilla.log.meta.Ids;
 import io.flotilla.log.meta.JournalContent;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.log.mirror.MirrorCodec;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.producer.OpenTransaction;
@@ -215,6 +216,7 @@ public final class Dump {
                 fact.with("leader", entry.value().getInt(entry.value().readerIndex() + Short.BYTES));
             case LOG_START -> fact.with("logStartOffset", entry.logStartOffset());
             case MANIFEST -> ManifestFacts.add(fact, ManifestCodec.decode(entry.value()));
+            case MIRROR -> MirrorFacts.add(fact, MirrorCodec.decode(entry.value()));
             case VOTERS -> RecordFacts.add(fact, "configuration", entry.value());
         }
         return fact;
@@ -327,6 +329,7 @@ public final class Dump {
                         .withTime("lastTimestamp", producer.lastTimestamp())));
         transactions(snapshot.producers());
         ManifestFacts.describe(snapshot.manifest(), out);
+        MirrorFacts.describe(snapshot.mirror(), out);
     }
 
     private void transactions(ProducerState producers) {

@@ -50,7 +50,18 @@ public final class ProducerState {
     private static final Check OLD_DUPLICATE = new Check.OldDuplicate();
     private static final Check NOT_THE_FIRST = new Check.NotTheFirst();
 
-    private final LongObjectHashMap<Producer> producers = new LongObjectHashMap<>();
+    /** What an entry has cleared, kept until that entry is committed. */
+    private record Cleared(
+            long index,
+            LongObjectHashMap<Producer> producers,
+            Producer oldest,
+            Producer newest,
+            List<Transactions.Undecided> transactions) {}
+
+    /** By index. */
+    private final List<Cleared> cleared = new ArrayList<>(0);
+
+    private LongObjectHashMap<Producer> producers = new LongObjectHashMap<>();
     private Producer oldest;
     private Producer newest;
     private final Transactions transactions = new Transactions();
@@ -170,8 +181,33 @@ public final class ProducerState {
         return producer;
     }
 
-    /** Takes back the batches that end at or after an index. */
+    /**
+     * Forgets all producers and open transactions as of the entry at an index. Aborted ranges stay, and the open transactions hold the
+     * last stable offset until the entry is {@linkplain #committed committed}.
+     */
+    public void clear(long index) {
+        cleared.add(new Cleared(index, producers, oldest, newest, transactions.abandonOpen()));
+        producers = new LongObjectHashMap<>();
+        oldest = null;
+        newest = null;
+    }
+
+    /** No truncation can undo a {@link #clear} up to this index any more. */
+    public void committed(long index) {
+        while (!cleared.isEmpty() && cleared.get(0).index() <= index) {
+            transactions.forget(cleared.remove(0).transactions());
+        }
+    }
+
+    /** Takes back the batches that end at or after an index, and each {@link #clear} from there on. */
     public void truncateFrom(long index) {
+        while (!cleared.isEmpty() && cleared.get(cleared.size() - 1).index() >= index) {
+            Cleared undone = cleared.remove(cleared.size() - 1);
+            producers = undone.producers();
+            oldest = undone.oldest();
+            newest = undone.newest();
+            transactions.resume(undone.transactions());
+        }
         for (Producer producer = oldest; producer != null; ) {
             Producer next = producer.newer;
             producer.truncateFrom(index);

@@ -22,6 +22,9 @@ import org.jspecify.annotations.NullMarked;
 public final class Transactions {
     private static final long NO_MARKER = Long.MAX_VALUE;
 
+    /** In place of a marker's offset: an uncommitted entry has cleared the transaction. */
+    private static final long ABANDONED = -1;
+
     /** A transaction that is not decided. */
     static final class Undecided {
         final long producerId;
@@ -41,7 +44,7 @@ public final class Transactions {
         }
     }
 
-    /** By first offset. Each is also in exactly one of {@link #open} and {@link #ended}. */
+    /** By first offset. Each is also in exactly one of {@link #open} and {@link #ended}, unless it is abandoned. */
     private final NavigableMap<Long, Undecided> undecided = new TreeMap<>();
 
     /** By producer id. */
@@ -128,6 +131,23 @@ public final class Transactions {
                 undecided.remove(transaction.firstOffset);
             }
         }
+    }
+
+    /** Detaches the open transactions from their producers. They stay undecided until {@link #forget} or {@link #resume}. */
+    List<Undecided> abandonOpen() {
+        List<Undecided> abandoned = open();
+        abandoned.forEach(transaction -> transaction.markerOffset = ABANDONED);
+        open.clear();
+        return abandoned;
+    }
+
+    void forget(List<Undecided> abandoned) {
+        abandoned.forEach(transaction -> undecided.remove(transaction.firstOffset));
+    }
+
+    /** {@link #truncateFrom} must follow, which gives them back to their producers. */
+    void resume(List<Undecided> abandoned) {
+        abandoned.forEach(transaction -> transaction.markerOffset = NO_MARKER);
     }
 
     boolean isEmpty() {

@@ -4,6 +4,9 @@ import io.flotilla.log.index.AbortIndex;
 import io.flotilla.log.index.AbortedTransactions;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
+import io.flotilla.log.mirror.MirrorCodec;
+import io.flotilla.log.mirror.MirrorHistory;
+import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.producer.ProducerState;
@@ -36,6 +39,7 @@ public final class LogState {
     private final Segments segments = new Segments();
 
     private final ManifestState manifest;
+    private final MirrorHistory mirror;
 
     private CompactionMarks compaction;
     private final UncommittedBatches uncommitted = new UncommittedBatches();
@@ -70,6 +74,7 @@ public final class LogState {
         committedIndex = snapshot.index();
         compaction = snapshot.compaction();
         manifest = new ManifestState(snapshot.manifest());
+        mirror = snapshot.mirror();
         for (SegmentState state : snapshot.segments()) {
             segments.begin(state.size() == 0 ? new Segment(state.baseOffset(), state.baseIndex()) : new Segment(state));
         }
@@ -103,7 +108,8 @@ public final class LogState {
                 List.of(new Configuration(0, configuration)),
                 new ProducerState(),
                 CompactionMarks.NONE,
-                Manifest.EMPTY);
+                Manifest.EMPTY,
+                new MirrorHistory());
     }
 
     /**
@@ -125,7 +131,8 @@ public final class LogState {
                 List.of(new Configuration(0, configuration)),
                 new ProducerState(),
                 CompactionMarks.NONE,
-                manifest);
+                manifest,
+                new MirrorHistory());
     }
 
     public long logStartOffset() {
@@ -160,6 +167,10 @@ public final class LogState {
 
     public ManifestState manifest() {
         return manifest;
+    }
+
+    public MirrorHistory mirror() {
+        return mirror;
     }
 
     public RaftEntries raftEntries() {
@@ -275,7 +286,8 @@ public final class LogState {
                         .toList(),
                 producers,
                 CompactionMarks.NONE,
-                itsManifest);
+                itsManifest,
+                mirror.upTo(index));
     }
 
     /** Begins a new segment at the end of the log. */
@@ -370,12 +382,20 @@ public final class LogState {
             case VOTERS -> configurations.add(new Configuration(lastIndex, ByteBufUtil.getBytes(entry.value())));
             case LOG_START -> logStarts.add(new LogStart(lastIndex, entry.logStartOffset()));
             case MANIFEST -> manifest.append(lastIndex, term, ManifestCodec.decode(entry.value()));
+            case MIRROR -> note(MirrorCodec.decode(entry.value()));
             case LEADER_CHANGE -> {
                 long firstLocal = segments.get(0).baseOffset();
                 if (manifest.openTerm(lastIndex, term, endOffset, firstLocal)) {
                     logStarts.add(new LogStart(lastIndex, firstLocal));
                 }
             }
+        }
+    }
+
+    private void note(MirrorMark mark) {
+        mirror.append(lastIndex, mark, committedIndex, index -> index < firstIndex() ? -1 : segments.holding(index));
+        if (mark.clearsProducers()) {
+            producers.clear(lastIndex);
         }
     }
 
@@ -409,6 +429,7 @@ public final class LogState {
         configurations.removeIf(configuration -> configuration.index() >= index);
         logStarts.removeIf(start -> start.index() >= index);
         manifest.truncateFrom(index);
+        mirror.truncateFrom(index);
         lastIndex = index - 1;
         endOffset = offset;
         compaction = new CompactionMarks(compaction.cleanedTo(), Math.min(compaction.alteredTo(), offset));
@@ -423,6 +444,7 @@ public final class LogState {
         if (index > committedIndex) {
             committedIndex = uncommitted.committed(Math.min(index, lastIndex), lastIndex);
             manifest.commit(committedIndex);
+            producers.committed(committedIndex);
             if (transactions().hasEnded()) {
                 transactions().committed(highWatermark());
             }
@@ -494,6 +516,7 @@ public final class LogState {
                 configurations,
                 producers,
                 compaction,
-                manifest.latest());
+                manifest.latest(),
+                mirror);
     }
 }

@@ -5,6 +5,7 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.index.AbortIndex;
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
+import io.flotilla.log.mirror.MirrorHistory;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.remote.Manifest;
@@ -26,7 +27,8 @@ import java.util.zip.CRC32C;
  * {@link TermStarts}, configurations (count int32; each index int64, length int32, bytes), {@link ProducerState}, and since version
  * 2 {@link CompactionMarks} (cleaned to, altered to, int64 each). Version 4 adds transactions to the producers. Only a log that has some writes it, so
  * a broker of format version 1 can read all others. Version 5 adds the manifest ({@link ManifestCodec}), and only a tiered log writes it.
- * Version 6 adds the files of the {@link AbortIndex}, and only a log that has some writes it.
+ * Version 6 adds the files of the {@link AbortIndex}, and only a log that has some writes it. Version 7 adds the {@link MirrorHistory}
+ * of a log that is or was a mirror.
  *
  * @param index last index it stands for
  * @param term term of the entry at that index
@@ -45,10 +47,12 @@ public record Snapshot(
         List<Configuration> configurations,
         ProducerState producers,
         CompactionMarks compaction,
-        Manifest manifest) {
+        Manifest manifest,
+        MirrorHistory mirror) {
 
     private static final int MAGIC = 0x464C534E;
-    private static final short VERSION = 6;
+    private static final short VERSION = 7;
+    private static final short SINCE_MIRROR = 7;
     private static final short SINCE_ABORT_FILES = 6;
     private static final short SINCE_MANIFEST = 5;
     private static final short SINCE_TRANSACTIONS = 4;
@@ -88,6 +92,9 @@ public record Snapshot(
         if (version >= SINCE_MANIFEST) {
             ManifestCodec.write(out, manifest);
         }
+        if (version >= SINCE_MIRROR) {
+            mirror.writeTo(out);
+        }
         if (version >= SINCE_ABORT_FILES) {
             aborted().writeFilesTo(out, endOffset());
         }
@@ -99,7 +106,9 @@ public record Snapshot(
 
     /** The oldest version that holds this state, so that older releases can read all that they know. */
     private short lowestVersion() {
-        if (!aborted().filesBelow(endOffset()).isEmpty()) {
+        if (!mirror.isEmpty()) {
+            return SINCE_MIRROR;
+        } else if (!aborted().filesBelow(endOffset()).isEmpty()) {
             return SINCE_ABORT_FILES;
         } else if (manifest.isUsed()) {
             return SINCE_MANIFEST;
@@ -152,7 +161,8 @@ public record Snapshot(
                     version >= SINCE_COMPACTION
                             ? new CompactionMarks(in.readLong(), in.readLong())
                             : CompactionMarks.NONE,
-                    version >= SINCE_MANIFEST ? ManifestCodec.read(in) : Manifest.EMPTY);
+                    version >= SINCE_MANIFEST ? ManifestCodec.read(in) : Manifest.EMPTY,
+                    version >= SINCE_MIRROR ? MirrorHistory.readFrom(in) : new MirrorHistory());
             if (version >= SINCE_ABORT_FILES) {
                 snapshot.aborted().readFilesFrom(in);
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.log.index.RaftEntries;
 import io.flotilla.log.index.TermStarts;
+import io.flotilla.log.mirror.MirrorHistory;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.remote.Manifest;
@@ -30,7 +31,8 @@ class SnapshotTest {
                         List.of(new Configuration(0, new byte[] {1, 2, 3})),
                         new ProducerState(),
                         new CompactionMarks(5, 6),
-                        Manifest.EMPTY)
+                        Manifest.EMPTY,
+                        new MirrorHistory())
                 .encode();
     }
 

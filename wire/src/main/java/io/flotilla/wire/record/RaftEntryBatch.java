@@ -31,7 +31,9 @@ public record RaftEntryBatch(Type type, ByteBuf value) {
         /** A configuration of the group. The value is opaque here. */
         VOTERS(1001),
         /** A change of the manifest of tiered storage; since format version 3. The value is opaque here. */
-        MANIFEST(1002);
+        MANIFEST(1002),
+        /** The state of a mirror; since format version 4. The value is opaque here. */
+        MIRROR(1003);
 
         private static final Type[] ALL = values();
         private final short id;

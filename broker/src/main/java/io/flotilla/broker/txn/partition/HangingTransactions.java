@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * Ends transactions whose marker will never come, because an unsafe recovery lost it or lost the coordinator's state. A leader asks the
  * coordinators about each transaction that has been open for long. While one has it in progress, that coordinator enforces its timeout.
  * Otherwise the leader writes the marker itself: a commit if the coordinator recorded one, and an abort in every other case.
+ * Mirrors are left alone: their transactions are the source's.
  */
 public final class HangingTransactions {
     private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
@@ -77,7 +78,7 @@ public final class HangingTransactions {
 
     private List<Suspect> suspects(Replica replica, MetadataImage image, long minAgeMs) {
         TopicInfo topic = image.topic(replica.id().topicId());
-        if (topic == null || !replica.isLeading()) {
+        if (topic == null || !replica.isLeading() || replica.mirror().isClosed()) {
             return List.of();
         }
         TxnPartition partition = new TxnPartition(topic.name(), replica.id().partition());

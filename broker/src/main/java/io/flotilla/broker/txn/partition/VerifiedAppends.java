@@ -61,6 +61,13 @@ public final class VerifiedAppends {
 
     /** Appends a batch as {@link io.flotilla.broker.replica.ReplicaWrites#produce} does, once it is verified. Call on the replica's loop; ownership passes. */
     public void produce(Replica replica, Append append) {
+        // Before the verification: a mirror drops markers, so it could not tell that one has overtaken the answer.
+        ProduceResult refusal = replica.mirror().refusal();
+        if (refusal != null) {
+            append.batch().release();
+            append.done().accept(refusal);
+            return;
+        }
         Key key = new Key(replica, append.writer().producer().id());
         Queue<Append> waiting = queues.get(key);
         if (waiting != null) {

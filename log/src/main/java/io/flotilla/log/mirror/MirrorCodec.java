@@ -1,0 +1,104 @@
+package io.flotilla.log.mirror;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.wire.record.BatchFault;
+import io.flotilla.wire.record.InvalidBatchException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of a {@link MirrorMark}, in Raft entries and snapshots. The manual's page on storage has the layout. */
+public final class MirrorCodec {
+    private static final byte VERSION = 0;
+    private static final byte COPYING = 0;
+    private static final byte STOPPED = 1;
+    private static final byte OPENING = 2;
+    private static final byte PROMOTED = 3;
+
+    private MirrorCodec() {}
+
+    /** The value of a Raft entry. */
+    public static ByteBuf encode(MirrorMark mark) {
+        ByteBuf out = Unpooled.buffer();
+        write(out, mark);
+        return out;
+    }
+
+    /**
+     * Reads the value of a Raft entry, whose indexes stay.
+     *
+     * @throws InvalidBatchException if it is malformed
+     */
+    public static MirrorMark decode(ByteBuf value) {
+        try {
+            return read(value.duplicate());
+        } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw new InvalidBatchException(BatchFault.MALFORMED_RECORDS, "mirror entry: " + e.getMessage());
+        }
+    }
+
+    static void write(ByteBuf out, MirrorMark mark) {
+        out.writeByte(VERSION).writeInt(mark.generation());
+        writeText(out, mark.sourceClusterId());
+        out.writeLong(mark.sourceTopicId().getMostSignificantBits());
+        out.writeLong(mark.sourceTopicId().getLeastSignificantBits());
+        MirrorMark.Progress progress = mark.progress();
+        out.writeLong(progress.startOffset()).writeLong(progress.resumeOffset()).writeLong(progress.skippedOffsets());
+        out.writeInt(progress.epoch()).writeLong(progress.epochOffset()).writeInt(progress.previousEpoch());
+        out.writeLong(progress.completeMs());
+        if (mark.end() instanceof MirrorMark.Stopped stopped) {
+            writeText(out.writeByte(STOPPED), stopped.cause());
+            writeText(out, stopped.problem());
+        } else if (mark.end() instanceof MirrorMark.Opening opening) {
+            out.writeByte(OPENING).writeLong(opening.offset());
+        } else if (mark.end() instanceof MirrorMark.Promoted promoted) {
+            out.writeByte(PROMOTED).writeLong(promoted.offset());
+        } else {
+            out.writeByte(COPYING);
+        }
+        out.writeBoolean(mark.clearsProducers());
+    }
+
+    static MirrorMark read(ByteBuf in) {
+        byte version = in.readByte();
+        if (version != VERSION) {
+            throw new IllegalArgumentException("unknown version " + version);
+        }
+        return new MirrorMark(
+                in.readInt(),
+                readText(in),
+                new UUID(in.readLong(), in.readLong()),
+                new MirrorMark.Progress(
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readInt(),
+                        in.readLong(),
+                        in.readInt(),
+                        in.readLong()),
+                readEnd(in),
+                in.readBoolean());
+    }
+
+    private static MirrorMark.@Nullable End readEnd(ByteBuf in) {
+        byte phase = in.readByte();
+        return switch (phase) {
+            case COPYING -> null;
+            case STOPPED -> new MirrorMark.Stopped(readText(in), readText(in));
+            case OPENING -> new MirrorMark.Opening(in.readLong());
+            case PROMOTED -> new MirrorMark.Promoted(in.readLong());
+            default -> throw new IllegalArgumentException("unknown phase " + phase);
+        };
+    }
+
+    private static void writeText(ByteBuf out, String text) {
+        out.writeInt(ByteBufUtil.utf8Bytes(text)).writeCharSequence(text, UTF_8);
+    }
+
+    private static String readText(ByteBuf in) {
+        return in.readSlice(in.readInt()).toString(UTF_8);
+    }
+}
