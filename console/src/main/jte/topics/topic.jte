@@ -6,6 +6,12 @@
 !{TopicDetails topic = model.topic();}
 @template.topics.frame(visit = visit, topic = topic.name(), content = @`
   <div class="stack" id="topic" data-live="3000">
+    @if(model.mirror() != null)
+      <p class="notice info">
+        <strong>This topic is a mirror, and refuses writes.</strong>
+        Link <a href="/mirrors">${model.mirror().link()}</a> copies it from cluster <span class="mono">${model.mirror().sourceClusterId()}</span>.
+      </p>
+    @endif
     <dl class="stats">
       <div><dt>Partitions</dt><dd>${Formats.number(topic.partitions().size())}</dd></div>
       <div><dt>Replicas</dt><dd>${topic.replicationFactor()}</dd></div>

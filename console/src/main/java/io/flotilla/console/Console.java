@@ -13,6 +13,7 @@ import io.flotilla.console.access.QuotaPages;
 import io.flotilla.console.access.UserPages;
 import io.flotilla.console.groups.GroupPages;
 import io.flotilla.console.http.HttpServer;
+import io.flotilla.console.mirrors.MirrorsPage;
 import io.flotilla.console.overview.OverviewPage;
 import io.flotilla.console.partition.PartitionPage;
 import io.flotilla.console.records.RecordPages;
@@ -61,6 +62,7 @@ public final class Console implements AutoCloseable {
         RecordPages.addTo(router);
         GroupPages.addTo(router);
         TransactionPages.addTo(router);
+        MirrorsPage.addTo(router);
         UserPages.addTo(router);
         AclPages.addTo(router);
         QuotaPages.addTo(router);

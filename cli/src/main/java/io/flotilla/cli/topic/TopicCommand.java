@@ -8,6 +8,7 @@ import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.CreateTopicsResponse;
@@ -128,10 +129,14 @@ public final class TopicCommand implements Runnable {
             List<Configs.Setting> settings = new Configs(client).describe(Configs.Resource.TOPIC, name);
             if (allSettings) {
                 SettingOptions.listing(settings).print(out(), json);
-            } else if (json) {
-                out().println(new TopicFormat(topic, settings).json());
+                return;
+            }
+            TopicFormat format = new TopicFormat(
+                    topic, settings, new Mirrors(client).origin(name).orElse(null));
+            if (json) {
+                out().println(format.json());
             } else {
-                new TopicFormat(topic, settings).print(out());
+                format.print(out());
             }
         }
     }

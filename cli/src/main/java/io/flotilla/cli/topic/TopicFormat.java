@@ -1,8 +1,11 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.admin.Configs;
+import io.flotilla.client.mirror.MirrorStage;
+import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.topics.TopicDetails;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
@@ -15,24 +18,40 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints a topic, with the settings that are its own, for people or for programs. */
 @NullMarked
-record TopicFormat(TopicDetails topic, List<Configs.Setting> settings) {
+record TopicFormat(TopicDetails topic, List<Configs.Setting> settings, Mirrors.@Nullable Origin origin) {
     void print(PrintWriter out) {
         out.printf(
                 "Topic %s  id %s  partitions %d  replication factor %d%n",
                 topic.name(), id(), topic.partitions().size(), topic.replicationFactor());
+        if (origin != null && origin.stage() != MirrorStage.PROMOTED) {
+            out.printf(
+                    "Mirror of cluster %s through link %s, %s; it refuses writes%n",
+                    Escapes.line(origin.sourceClusterId()),
+                    origin.link(),
+                    origin.stage().label());
+        }
         ownSettings().forEach((name, value) -> out.printf("Config %s=%s%n", name, value));
         partitions("none").print(out, false);
     }
 
     String json() {
-        return Json.of(Json.object(
+        Map<String, Object> json = Json.object(
                 "topic", topic.name(),
                 "id", id(),
                 "internal", topic.internal(),
                 "replicationFactor", topic.replicationFactor(),
                 "bytes", topic.bytes(),
                 "configs", ownSettings(),
-                "partitions", partitions(null).rows()));
+                "partitions", partitions(null).rows());
+        if (origin != null) {
+            json.put(
+                    "mirror",
+                    Json.object(
+                            "link", origin.link(),
+                            "sourceCluster", origin.sourceClusterId(),
+                            "stage", Json.name(origin.stage())));
+        }
+        return Json.of(json);
     }
 
     private Map<String, @Nullable String> ownSettings() {

@@ -16,6 +16,8 @@ import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.DescribeMirrorsRequest;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
@@ -43,6 +45,7 @@ public final class ClusterInspector {
 
     private final KafkaClient client;
     private final List<BlockedQueue> blockedQueues = new ArrayList<>();
+    private final List<DescribeMirrorsResponse.Link> mirrorReports = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
 
     private ClusterInspector(KafkaClient client) {
@@ -76,6 +79,7 @@ public final class ClusterInspector {
                 partitions,
                 balance,
                 List.copyOf(blockedQueues),
+                List.copyOf(mirrorReports),
                 List.copyOf(unread));
     }
 
@@ -100,6 +104,7 @@ public final class ClusterInspector {
                             dir.usableBytes()))
                     .toList();
             blockedQueues.addAll(BlockedQueue.on(client, id, address));
+            mirrorReports.addAll(mirrors(id, address));
             return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
         } catch (ClientException e) {
             if (e.isDenial()) {
@@ -117,6 +122,16 @@ public final class ClusterInspector {
         } catch (ClientException e) {
             // A release without tiered storage closes the connection.
             return null;
+        }
+    }
+
+    private List<DescribeMirrorsResponse.Link> mirrors(int id, HostPort address) {
+        try {
+            return client.probe(id, address, new DescribeMirrorsRequest(null), DescribeMirrorsResponse.class)
+                    .links();
+        } catch (ClientException e) {
+            // A release without mirroring closes the connection.
+            return List.of();
         }
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.client.admin;
 
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadata the Raft group of the cluster metadata; its replicas are its voters
  * @param partitions those of all topics
  * @param balance empty while the metadata has no leader, and for a release without the balancer
+ * @param mirrorReports each broker's view of each mirror link
  * @param unread what could not be read, and why
  */
 @NullMarked
@@ -26,6 +28,7 @@ public record ClusterState(
         List<Partition> partitions,
         Optional<Balancing.Status> balance,
         List<BlockedQueue> blockedQueues,
+        List<DescribeMirrorsResponse.Link> mirrorReports,
         List<String> unread) {
     /** The {@link Partition#leader} of a partition that has none. */
     public static final int NO_LEADER = -1;

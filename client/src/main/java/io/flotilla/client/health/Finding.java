@@ -41,10 +41,18 @@ public record Finding(Kind kind, String message, List<String> partitions) {
         QUEUE_BLOCKED(
                 Severity.WARNING,
                 "Deliveries stop once dead letters hold all locks. Fix the topic or choose another; see docs/develop/groups.md."),
+        MIRROR_STOPPED(
+                Severity.WARNING,
+                "`flotilla mirror status` says why. Fail over or copy again; see docs/operate/mirroring.md."),
+        MIRROR_SOURCE_UNAVAILABLE(Severity.WARNING, "`flotilla mirror status` says why. The brokers keep retrying."),
+        MIRROR_LINK_FAILING(
+                Severity.WARNING,
+                "New topics, settings and group offsets wait. Fix the cause, or delete a link that is no longer needed."),
         BROKER_BLOCKED(Severity.WARNING, "See docs/operate/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
+        MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
         MOVING(Severity.INFO, "");
 
         private static final String EXPLAIN = "`flotilla partition explain TOPIC-N` says why.";

@@ -24,7 +24,8 @@ public record Health(List<Finding> findings) {
             PartitionChecks::corruption,
             PartitionChecks::transactions,
             PartitionChecks::queues,
-            PartitionChecks::moves);
+            PartitionChecks::moves,
+            MirrorChecks::links);
 
     /** The worst finding, in a word. */
     public enum Status {

@@ -7,7 +7,9 @@ import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.client.mirror.MirrorAnswers;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
@@ -24,6 +26,8 @@ class HealthTest {
     private final List<String> unread = new ArrayList<>();
     private String storeProblem;
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
+
+    private final List<Link> mirrors = new ArrayList<>();
 
     @Test
     void aMoveIsHealthyAtEveryStep() {
@@ -105,6 +109,47 @@ class HealthTest {
         assertThat(stoppable()).isEmpty();
     }
 
+    @Test
+    void namesWhatKeepsAMirrorFromCopying() {
+        mirrors.add(MirrorAnswers.link(MirrorAnswers.orders(
+                        0,
+                        3,
+                        MirrorAnswers.copying(0, 5, 5),
+                        MirrorAnswers.copying(1, 5, 5).state((byte) 3),
+                        MirrorAnswers.copying(2, 5, 5).state((byte) 4)))
+                .coordinating(true)
+                .problem("the password is wrong")
+                .build());
+
+        Health health = Health.of(cluster());
+
+        assertThat(health.status()).isEqualTo(Health.Status.DEGRADED);
+        assertThat(health.findings())
+                .containsExactly(
+                        new Finding(
+                                Kind.MIRROR_STOPPED,
+                                "Mirror link old has stopped copying: 1 partition",
+                                List.of("orders-2")),
+                        new Finding(
+                                Kind.MIRROR_SOURCE_UNAVAILABLE,
+                                "Mirror link old cannot read from its source: 1 partition",
+                                List.of("orders-1")),
+                        new Finding(Kind.MIRROR_LINK_FAILING, "Mirror link old is failing: the password is wrong"));
+        assertThat(stoppable()).isNotEmpty();
+    }
+
+    @Test
+    void aPausedOrDeletedLinkIsNoFault() {
+        mirrors.add(MirrorAnswers.link().paused(true).problem("earlier").build());
+        mirrors.add(MirrorAnswers.link()
+                .name("gone")
+                .deleted(true)
+                .problem("earlier")
+                .build());
+
+        assertThat(kinds()).containsExactly(Kind.MIRROR_PAUSED);
+    }
+
     private List<Kind> kinds(Partition... partitions) {
         return Health.of(cluster(partitions)).findings().stream()
                 .map(Finding::kind)
@@ -127,7 +172,8 @@ class HealthTest {
                         id == 1 ? reports : List.of(),
                         id == 1 ? storeProblem : null))
                 .toList();
-        return new ClusterState("id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), unread);
+        return new ClusterState(
+                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), mirrors, unread);
     }
 
     private static Replica.Builder open() {

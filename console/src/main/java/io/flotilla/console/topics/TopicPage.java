@@ -2,6 +2,8 @@ package io.flotilla.console.topics;
 
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
+import io.flotilla.client.mirror.MirrorStage;
+import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +29,12 @@ public final class TopicPage {
 
     private TopicPage() {}
 
-    /** What the page shows. Only the partitions of this page have offsets. */
-    public record Model(TopicDetails topic, Paging<TopicDetails.Partition> partitions, Part<Readers> readers) {
+    /** What the page shows. Only the partitions of this page have offsets. {@code mirror} is null unless the topic is one. */
+    public record Model(
+            TopicDetails topic,
+            Paging<TopicDetails.Partition> partitions,
+            Part<Readers> readers,
+            Mirrors.@Nullable Origin mirror) {
         /** Returns the offsets between the start and the end of all partitions; null unless all are known. */
         public @Nullable Long offsets() {
             long sum = 0;
@@ -64,7 +71,18 @@ public final class TopicPage {
                 .cached("readers of " + name, Readers.class, READERS_MAX_AGE, () -> readers(visit, name)));
         List<TopicDetails.Partition> shown =
                 numbers.items().stream().map(topic.partitions()::get).toList();
-        return visit.page("topics/topic", new Model(topic, numbers.with(shown), readers));
+        return visit.page("topics/topic", new Model(topic, numbers.with(shown), readers, mirror(visit, topic)));
+    }
+
+    private static Mirrors.@Nullable Origin mirror(Visit visit, TopicDetails topic) {
+        // Sizes need the same right, and asking without it would add to the audit log at each refresh.
+        if (topic.bytes() == null) {
+            return null;
+        }
+        return Part.load(() -> new Mirrors(visit.client()).origin(topic.name()))
+                .orElse(Optional.empty())
+                .filter(origin -> origin.stage() != MirrorStage.PROMOTED)
+                .orElse(null);
     }
 
     private static Readers readers(Visit visit, String topic) {

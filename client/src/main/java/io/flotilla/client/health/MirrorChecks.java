@@ -1,0 +1,45 @@
+package io.flotilla.client.health;
+
+import io.flotilla.client.admin.ClusterState;
+import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.client.mirror.MirrorLink;
+import io.flotilla.client.mirror.MirrorReports;
+import io.flotilla.client.mirror.MirrorState;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The findings about mirror links. Other checks report the partitions that have no leader. */
+final class MirrorChecks {
+    private MirrorChecks() {}
+
+    static Stream<Finding> links(ClusterState cluster) {
+        return MirrorReports.merge(cluster.mirrorReports(), (partition, epoch) -> true).stream()
+                .filter(link -> !link.deleted())
+                .flatMap(MirrorChecks::link);
+    }
+
+    private static Stream<Finding> link(MirrorLink link) {
+        String name = "Mirror link " + link.name();
+        Stream<Finding> own = link.paused()
+                ? Stream.of(new Finding(Kind.MIRROR_PAUSED, name + " is paused"))
+                : Stream.ofNullable(link.problem())
+                        .map(problem -> new Finding(Kind.MIRROR_LINK_FAILING, name + " is failing: " + problem));
+        return Stream.of(
+                        own,
+                        PartitionChecks.about(
+                                Kind.MIRROR_STOPPED, name + " has stopped copying", in(link, MirrorState.STOPPED)),
+                        PartitionChecks.about(
+                                Kind.MIRROR_SOURCE_UNAVAILABLE,
+                                name + " cannot read from its source",
+                                in(link, MirrorState.SOURCE_UNAVAILABLE)))
+                .flatMap(Function.identity());
+    }
+
+    private static List<String> in(MirrorLink link, MirrorState state) {
+        return link.partitions()
+                .filter(partition -> partition.state() == state)
+                .map(partition -> partition.id().toString())
+                .toList();
+    }
+}

@@ -1,0 +1,5 @@
+/** The page of mirror links. */
+@NullMarked
+package io.flotilla.console.mirrors;
+
+import org.jspecify.annotations.NullMarked;
