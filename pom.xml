@@ -21,8 +21,10 @@
     <module>log</module>
     <module>s3</module>
     <module>broker</module>
+    <module>schemas</module>
     <module>client</module>
     <module>console</module>
+    <module>registry</module>
     <module>cli</module>
     <module>testkit</module>
     <module>sim</module>
@@ -49,6 +51,8 @@
     <logback.version>1.6.8</logback.version>
     <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
+    <avro.version>1.12.2</avro.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <jspecify.version>1.0.0</jspecify.version>
 
     <junit.version>5.14.4</junit.version>
@@ -92,6 +96,8 @@
       <dependency><groupId>io.flotilla</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>registry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>

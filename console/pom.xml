@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>schemas</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
     <dependency><groupId>gg.jte</groupId><artifactId>jte-runtime</artifactId><version>${jte.version}</version></dependency>
     <!-- Assets names this version too. -->

@@ -20,6 +20,7 @@
     <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId></dependency>
     <!-- For the distribution: a broker finds it as a service. -->
     <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>registry</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 

@@ -1,0 +1,10 @@
+package io.flotilla.schemas.model;
+
+/**
+ * One reason why a reader's schema cannot read a writer's data.
+ *
+ * @param kind the registry API's error type, such as {@code READER_FIELD_MISSING_DEFAULT_VALUE}
+ * @param path where in the schema
+ * @param description a sentence for the user
+ */
+public record Incompatibility(String kind, String path, String description) {}

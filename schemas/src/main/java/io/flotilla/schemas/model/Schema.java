@@ -1,0 +1,40 @@
+package io.flotilla.schemas.model;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A parsed schema. Immutable and thread-safe. Methods do bounded work, but too much for an event loop; none opens a file or a URL.
+ *
+ * <p>A <i>payload</i> is what follows the schema id in a record; Protobuf's starts with the message indexes. No method moves its position.
+ */
+public interface Schema {
+    SchemaType type();
+
+    /** The schema as printed after parsing. Two texts are the same schema if this and their references are equal. */
+    String text();
+
+    /** Like {@link #text}, and also sorted wherever order has no meaning. */
+    String normalizedText();
+
+    /** The full name of the record or first message, or the JSON title; null if it has none. */
+    @Nullable
+    String name();
+
+    /** Why this schema cannot read what the other, of the same type, writes; empty if it can. At most 100 reasons. */
+    List<Incompatibility> problemsReading(Schema writer);
+
+    /** Returns the payload as one line of JSON. */
+    String decode(ByteBuffer payload) throws InvalidDataException;
+
+    /** Checks that the payload is exactly one value of this schema. */
+    void validate(ByteBuffer payload) throws InvalidDataException;
+
+    /**
+     * Returns the payload for a JSON value such as {@link #decode} returns.
+     *
+     * @param message which Protobuf message; null for the first, and for other formats
+     */
+    byte[] encode(String json, @Nullable String message) throws InvalidDataException;
+}
