@@ -38,6 +38,10 @@ final class ConsoleFixture implements AutoCloseable {
 
     /** A secure one has SASL_SSL, ACLs, the super user admin and the user alice, who has no rights. */
     ConsoleFixture(Path dir, boolean secure) throws Exception {
+        this(dir, secure, Map.of());
+    }
+
+    ConsoleFixture(Path dir, boolean secure, Map<String, String> overrides) throws Exception {
         this.dir = dir;
         this.secure = secure;
         properties.put("node.id", "1");
@@ -61,6 +65,7 @@ final class ConsoleFixture implements AutoCloseable {
             properties.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
             properties.put("super.users", "User:admin");
         }
+        properties.putAll(overrides);
         broker = Broker.start(BrokerConfig.of(properties));
         broker.ready().get(60, TimeUnit.SECONDS);
     }

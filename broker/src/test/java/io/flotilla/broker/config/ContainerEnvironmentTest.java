@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,20 @@ class ContainerEnvironmentTest {
         assertThat(config.nodeId()).isEqualTo(3);
         assertThat(config.get(BrokerProperties.NUM_PARTITIONS)).isEqualTo(4);
         assertThat(config.get(BrokerProperties.CLUSTER_ID)).isEqualTo("abc");
+    }
+
+    @Test
+    void aMirrorLinkTakesItsAddressFromTheFileAndItsLoginFromAVariable() throws IOException {
+        BrokerConfig config = load(
+                "mirror.link.old.bootstrap.servers=127.0.0.1:9093\nmirror.link.old.sasl.mechanism=PLAIN\n",
+                "FLOTILLA_MIRROR_LINK_OLD_SECURITY_PROTOCOL=SASL_PLAINTEXT",
+                "FLOTILLA_MIRROR_LINK_OLD_SASL_JAAS_CONFIG=org.apache.kafka.common.security.plain.PlainLoginModule"
+                        + " required username=\"mirror\" password=\"secret\";");
+
+        assertThat(config.mirrorLink("old")
+                        .get(MirrorLinkProperties.JAAS_CONFIG)
+                        .options())
+                .containsOnlyKeys("username", "password");
     }
 
     @Test

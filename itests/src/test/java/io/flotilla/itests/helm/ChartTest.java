@@ -58,6 +58,21 @@ class ChartTest {
     }
 
     @Test
+    void aMirrorLinksLoginComesFromASecret() throws IOException {
+        String page = Files.readString(Path.of("../docs/operate/mirroring.md"));
+        Manifest manifest = chart.render(page.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1"));
+        String variable = "FLOTILLA_MIRROR_LINK_OLD_SASL_JAAS_CONFIG";
+
+        assertThat(manifest.file("server.properties")).contains("mirror.link.old.bootstrap.servers=kafka-1:9093");
+        assertThat(Manifest.named(manifest.container().get("env"), variable)
+                        .at("/valueFrom/secretKeyRef/key")
+                        .asText())
+                .isEqualTo("jaas");
+        assertThat(chart.refusal("properties: {mirror.link.old.sasl.jaas.config: secret}"))
+                .contains(variable);
+    }
+
+    @Test
     void runsTheImageOfThisRelease() throws IOException {
         String version = new YAMLMapper()
                 .readTree(Chart.SOURCE.resolve("Chart.yaml").toFile())

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Follows {@code docs/start/migration.md} from a real Kafka, with the configuration and the commands that the page has. */
+/** Follows the MirrorMaker part of {@code docs/start/migration.md} from a real Kafka, with the configuration and the commands that the page has. */
 @Tag("full")
 @ExtendWith(SecuredCluster.Shared.class)
 final class MigrationTest {
@@ -70,7 +70,7 @@ final class MigrationTest {
         produce(flotilla, "after");
         assertThat(consumeBatch(flotilla)).containsExactlyInAnyOrder(Clients.numbered("after", BATCH));
 
-        run(String.join("", PAGE.examples("Clean up")));
+        run(example("topic delete") + example("user delete"));
         Await.untilAsserted(
                 () -> assertThat(admin.cli().out("topic list").lines().filter(topic -> !topicsBefore.contains(topic)))
                         .containsExactly(TOPIC));
@@ -112,11 +112,8 @@ final class MigrationTest {
     private Background startMirrorMaker(Clients kafka) throws IOException {
         Files.writeString(
                 directory.resolve("mm2.properties"),
-                PAGE.examples("Configure MirrorMaker")
-                        .get(0)
-                        .replace("OLD_BROKER", kafka.bootstrap())
-                        .replace("NEW_BROKER", admin.bootstrap()));
-        run(PAGE.examples("Give it a login").get(0));
+                example("clusters=").replace("OLD_BROKER", kafka.bootstrap()).replace("NEW_BROKER", admin.bootstrap()));
+        run(example("user create"));
         Command command = Program.of("connect", "org.apache.kafka.connect.mirror.MirrorMaker")
                 .and("mm2.properties")
                 .in(directory);
@@ -135,7 +132,7 @@ final class MigrationTest {
 
     /** Waits until the page's command shows the Kafka offset of each partition's last record. */
     private void awaitProgress(Clients kafka) throws Exception {
-        String command = PAGE.examples("Copy and switch").get(0);
+        String command = example("--until-end");
         String[] expected = new String[PARTITIONS];
         for (ConsumerRecord<String, String> record : committed(kafka)) {
             expected[record.partition()] = "\"partition\":%d,\"topic\":\"%s\"}] {\"offset\":%d}"
@@ -163,6 +160,14 @@ final class MigrationTest {
             reader.readToEnd();
             return reader.records(TOPIC);
         }
+    }
+
+    /** Returns the code block about MirrorMaker that has this text. */
+    private static String example(String text) throws IOException {
+        return PAGE.examples("Alternative: MirrorMaker").stream()
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow();
     }
 
     private String run(String commands) {
