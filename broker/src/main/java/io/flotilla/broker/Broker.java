@@ -138,8 +138,9 @@ public final class Broker {
         TierComponent tier = new TierComponent(parts, controller.leader());
         all.add(tier);
         all.add(new RestoreComponent(parts, controller.leader(), groups.coordinators(), tier.services()));
-        all.add(new MirrorComponent(parts, link -> null));
-        all.add(new MetricsComponent(parts, groups, shareState.offsets()));
+        MirrorComponent mirrors = new MirrorComponent(parts, link -> null);
+        all.add(mirrors);
+        all.add(new MetricsComponent(parts, groups, shareState.offsets(), mirrors.series()));
         all.addAll(optional.create(parts));
         all.add(listener);
         return all;

@@ -10,6 +10,7 @@ import io.flotilla.broker.lag.GroupLag;
 import io.flotilla.broker.lag.LagProbe;
 import io.flotilla.broker.lag.MeasureLagHandler;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metrics.SeriesSource;
 import io.flotilla.broker.monitor.DescribeTrafficHandler;
 import io.flotilla.broker.monitor.PartitionHealth;
 import io.flotilla.broker.monitor.TopicSeries;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 public final class MetricsComponent implements Component {
     private final BrokerParts parts;
 
-    public MetricsComponent(BrokerParts parts, GroupComponent groups, ShareOffsets shareOffsets) {
+    public MetricsComponent(BrokerParts parts, GroupComponent groups, ShareOffsets shareOffsets, SeriesSource mirrors) {
         this.parts = parts;
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
@@ -34,7 +35,12 @@ public final class MetricsComponent implements Component {
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()
                 .series(
-                        List.of(new GroupCounts(groups.coordinators()), lag, topics, lag.perPartition(perPartition)),
+                        List.of(
+                                new GroupCounts(groups.coordinators()),
+                                mirrors,
+                                lag,
+                                topics,
+                                lag.perPartition(perPartition)),
                         parts.config().get(MetricsProperties.MAX_SERIES));
     }
 

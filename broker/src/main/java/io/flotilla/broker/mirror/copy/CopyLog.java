@@ -1,0 +1,187 @@
+package io.flotilla.broker.mirror.copy;
+
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaMirror;
+import io.flotilla.broker.replica.ServingRules;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.mirror.MirrorMark;
+import io.flotilla.log.mirror.MirrorMark.Progress;
+import io.flotilla.log.model.SegmentInfo;
+import io.flotilla.log.producer.OpenTransaction;
+import io.flotilla.wire.record.TransactionMarker;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The life of a copy in its log, from its start to its promotion, for one generation and one term of its leader. Every step reads the log
+ * first, so the next leader can repeat it. A step that returns false must be tried again.
+ */
+final class CopyLog {
+    private final PartitionLog log;
+    private final ReplicaMirror mirror;
+    private final MirrorTopic topic;
+    private final int partition;
+
+    /** The highest log start that this leader has proposed. */
+    private long proposedStart;
+
+    CopyLog(Replica replica, MirrorTopic topic) {
+        this.log = replica.log();
+        this.mirror = replica.mirror();
+        this.topic = topic;
+        this.partition = replica.id().partition();
+    }
+
+    /** The state of this generation, committed or not; null until it has begun. */
+    @Nullable
+    MirrorMark mark() {
+        MirrorMark latest = log.mirror().latest();
+        return latest != null && latest.generation() == topic.generation() ? latest : null;
+    }
+
+    /** Whether the log is in a later generation than this broker's metadata. */
+    boolean isAheadOfMetadata() {
+        MirrorMark latest = log.mirror().latest();
+        return latest != null && latest.generation() > topic.generation();
+    }
+
+    /** Whether the log takes the source's records, or may begin to. */
+    boolean isOpenToSource() {
+        MirrorMark mark = mark();
+        return mark == null ? !isAheadOfMetadata() && adoptionTrouble() == null : mark.end() == null;
+    }
+
+    /** Why the copy cannot begin with what the log holds, or null. A shorter log without records has nothing that could differ. */
+    @Nullable
+    Trouble adoptionTrouble() {
+        List<Long> ends = topic.adoptedAt();
+        long adoptedAt = partition < ends.size() ? ends.get(partition) : 0;
+        long end = log.logEndOffset();
+        return mark() != null || end == adoptedAt || (end < adoptedAt && isEmpty())
+                ? null
+                : Trouble.notAdoptable(end, adoptedAt);
+    }
+
+    /** Whether the log holds no offset. */
+    boolean isEmpty() {
+        return log.logStartOffset() >= log.logEndOffset();
+    }
+
+    /** The next offset to fetch. The log ends before it until the first batch shows how wide the gap is. */
+    long position() {
+        MirrorMark mark = mark();
+        return Math.max(log.logEndOffset(), mark == null ? 0 : mark.progress().resumeOffset());
+    }
+
+    /** The source's leader epoch of the offset before the {@link #position}, or {@link MirrorMark#NO_EPOCH}. */
+    int lastEpoch() {
+        MirrorMark mark = mark();
+        return mark == null || position() > log.logEndOffset()
+                ? MirrorMark.NO_EPOCH
+                : mark.progress().lastEpoch(log.logEndOffset());
+    }
+
+    /** Begins the copy, and skips what the source has deleted. The source must be known not to have diverged. */
+    boolean resumeAt(long sourceStart, long nowMs) {
+        long end = log.logEndOffset();
+        if (mark() == null) {
+            Progress progress = end == 0
+                    ? Progress.startingAt(sourceStart, nowMs)
+                    : Progress.startingAt(end, newestRecordMs(nowMs));
+            if (!mirror.append(first(progress))) {
+                return false;
+            }
+        }
+        if (sourceStart <= position()) {
+            return true;
+        }
+        // The markers of open transactions may be lost. Their records must go first, or they would count as committed.
+        followStart(end);
+        MirrorMark mark = Objects.requireNonNull(mark());
+        return isEmpty()
+                && mirror.append(
+                        mark.with(mark.progress().skipping(end, sourceStart)).clearingProducers());
+    }
+
+    /** The source took over an adopted log no earlier than this. */
+    private long newestRecordMs(long nowMs) {
+        return Math.min(
+                nowMs,
+                log.segments().stream().mapToLong(SegmentInfo::newestMs).max().orElse(0));
+    }
+
+    private MirrorMark first(Progress progress) {
+        return new MirrorMark(
+                topic.generation(), topic.sourceClusterId(), topic.sourceTopicId(), progress, null, false);
+    }
+
+    /** Deletes what the source has deleted, as far as it is copied. */
+    void followStart(long sourceStart) {
+        long start = Math.min(sourceStart, log.logEndOffset());
+        if (start > Math.max(proposedStart, log.logStartOffset()) && mirror.startLogAt(start)) {
+            proposedStart = start;
+        }
+    }
+
+    /** Notes the source's epoch of the offsets from the log's end on, if it is a new one. */
+    boolean enterEpoch(int epoch, long completeMs) {
+        MirrorMark mark = Objects.requireNonNull(mark());
+        Progress progress = mark.progress();
+        return epoch == progress.epoch()
+                || mirror.append(
+                        mark.with(progress.withEpoch(epoch, log.logEndOffset()).completeAt(completeMs)));
+    }
+
+    /** Stores the time for the next leader, if the stored one is older by an interval. */
+    void saveComplete(long completeMs, long intervalMs) {
+        MirrorMark mark = Objects.requireNonNull(mark());
+        if (mark.end() == null && completeMs - mark.progress().completeMs() >= intervalMs) {
+            mirror.append(mark.with(mark.progress().completeAt(completeMs)));
+        }
+    }
+
+    /** Ends a copy that has begun, for every later leader too. */
+    void stop(Trouble why) {
+        MirrorMark mark = mark();
+        if (mark != null && mark.end() == null) {
+            mirror.append(mark.endedBy(new MirrorMark.Stopped(Objects.requireNonNull(why.cause()), why.problem())));
+        }
+    }
+
+    /** Whether some leader has begun the promotion, which this one must finish whatever its metadata says. */
+    boolean isOpening() {
+        MirrorMark mark = mark();
+        return mark != null && mark.end() instanceof MirrorMark.Opening;
+    }
+
+    /** Ends the copy, aborts the source's open transactions, and appends the entry that opens the partition. */
+    boolean promote(ServingRules rules) {
+        MirrorMark latest = log.mirror().latest();
+        MirrorMark mark = mark();
+        if (isAheadOfMetadata() || (mark != null && mark.isPromoted())) {
+            return true;
+        }
+        long end = log.logEndOffset();
+        mark = mark == null ? first(Progress.startingAt(end, 0)) : mark;
+        if (latest == null || latest.isPromoted()) {
+            // Nothing was copied, so the producers and transactions are this cluster's own.
+            return mirror.append(mark.endedBy(new MirrorMark.Promoted(end)));
+        }
+        if (mark.end() instanceof MirrorMark.Opening opening) {
+            end = opening.offset();
+        } else if (!mirror.append(mark.endedBy(new MirrorMark.Opening(end)))) {
+            return false;
+        }
+        for (OpenTransaction open : log.producers().openTransactions()) {
+            int coordinatorEpoch = Math.max(0, open.coordinatorEpoch());
+            if (!mirror.appendMarker(
+                    new TransactionMarker(open.producerId(), open.producerEpoch(), false, coordinatorEpoch))) {
+                return false;
+            }
+        }
+        MirrorMark promoted = mark.endedBy(new MirrorMark.Promoted(end));
+        return mirror.append(rules.clearsProducersAtPromotion() ? promoted.clearingProducers() : promoted);
+    }
+}

@@ -1,0 +1,173 @@
+package io.flotilla.broker.mirror.copy;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.mirror.copy.SourceRequests.PartitionKey;
+import io.flotilla.broker.mirror.source.SourceCluster;
+import io.flotilla.broker.mirror.source.SourceConnection;
+import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The copying partitions of one link on one loop. It reads the source's metadata, and gives each to the fetcher of its leader. */
+final class LinkCopier {
+    private static final long MIN_REFRESH_MS = 50;
+    private static final long MAX_RETRY_MS = 1_000;
+    private static final long REFRESH_MS = 10_000;
+
+    private final SourceCluster source;
+    private final EventLoop loop;
+    private final Clock clock;
+    private final LinkTraffic traffic;
+    private final UncommittedBytes memory;
+    private final Set<MirrorPartition> partitions = new LinkedHashSet<>();
+    private final Map<MirrorPartition, SourceFetcher> routes = new HashMap<>();
+    private final Map<SourceConnection, SourceFetcher> fetchers = new LinkedHashMap<>();
+
+    /** Doubles with each early refresh, until a periodic one comes due. */
+    private long retryMs = MIN_REFRESH_MS;
+
+    private boolean refreshing;
+    private boolean urgent;
+    private EventLoop.@Nullable Timer timer;
+
+    LinkCopier(SourceCluster source, EventLoop loop, Clock clock, LinkTraffic traffic, UncommittedBytes memory) {
+        this.source = source;
+        this.loop = loop;
+        this.clock = clock;
+        this.traffic = traffic;
+        this.memory = memory;
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    LinkTraffic traffic() {
+        return traffic;
+    }
+
+    UncommittedBytes memory() {
+        return memory;
+    }
+
+    void add(MirrorPartition partition) {
+        if (partitions.add(partition)) {
+            retryMs = MIN_REFRESH_MS;
+            refreshSoon();
+        }
+    }
+
+    /** Returns whether it was the last; the connections are closed then, and this object is of no more use. */
+    boolean remove(MirrorPartition partition) {
+        partitions.remove(partition);
+        route(partition, null);
+        if (!partitions.isEmpty()) {
+            return false;
+        }
+        source.close();
+        return true;
+    }
+
+    void refreshSoon() {
+        if (!urgent) {
+            urgent = true;
+            scheduleRefresh();
+        }
+    }
+
+    private void scheduleRefresh() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = refreshing || partitions.isEmpty() ? null : loop.schedule(this::refresh, urgent ? retryMs : REFRESH_MS);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The action handles both outcomes.
+    private void refresh() {
+        retryMs = urgent ? Math.min(2 * retryMs, MAX_RETRY_MS) : MIN_REFRESH_MS;
+        urgent = false;
+        List<MirrorPartition> asked =
+                partitions.stream().filter(MirrorPartition::isCopying).toList();
+        if (asked.isEmpty()) {
+            scheduleRefresh();
+            return;
+        }
+        refreshing = true;
+        source.metadata(SourceRequests.topicNames(asked))
+                .whenComplete((metadata, failure) -> loop.execute(() -> refreshed(asked, metadata, failure)));
+    }
+
+    private void refreshed(
+            List<MirrorPartition> asked, @Nullable MetadataResponse metadata, @Nullable Throwable failure) {
+        refreshing = false;
+        List<MirrorPartition> copying = asked.stream()
+                .filter(partition -> partitions.contains(partition) && partition.isCopying())
+                .toList();
+        if (metadata != null) {
+            route(copying, metadata);
+        } else if (failure != null) {
+            // Those that know their leader go on, and report their own failures.
+            Trouble trouble = Trouble.of(SourceException.of(failure));
+            copying.stream().filter(partition -> !routes.containsKey(partition)).forEach(each -> each.fail(trouble));
+        }
+        urgent |= !routes.keySet().containsAll(copying);
+        fetchers.values().removeIf(SourceFetcher::isEmpty);
+        scheduleRefresh();
+    }
+
+    private void route(List<MirrorPartition> copying, MetadataResponse metadata) {
+        Map<String, MetadataResponse.Topic> topics = SourceRequests.topicsOf(metadata);
+        Map<PartitionKey, MetadataResponse.Partition> leaders = new HashMap<>();
+        topics.forEach((name, topic) ->
+                topic.partitions().forEach(each -> leaders.put(new PartitionKey(name, each.partitionIndex()), each)));
+        for (MirrorPartition partition : copying) {
+            route(
+                    partition,
+                    partition.checkIdentity(topics.get(partition.topicName()))
+                            ? fetcherOf(
+                                    partition, leaders.get(new PartitionKey(partition.topicName(), partition.index())))
+                            : null);
+        }
+    }
+
+    private @Nullable SourceFetcher fetcherOf(MirrorPartition partition, MetadataResponse.@Nullable Partition state) {
+        SourceConnection leader = state == null ? null : source.broker(state.leaderId());
+        if (state == null || leader == null) {
+            partition.fail(
+                    Trouble.unavailable("The partition has no leader at the source; check the source's brokers"));
+            return null;
+        }
+        int copied = partition.copy().lastEpoch();
+        if (state.leaderEpoch() >= 0 && state.leaderEpoch() < copied) {
+            // A deposed leader lacks its successor's records, which would look like a divergence.
+            partition.fail(Trouble.unavailable("The source names a leader of epoch " + state.leaderEpoch()
+                    + ", but this copy has records of epoch " + copied
+                    + ". If this lasts, the source was restored or its"
+                    + " topic re-created: fail over, or delete the topic here to copy it again"));
+            return null;
+        }
+        partition.setLeaderEpoch(state.leaderEpoch());
+        return fetchers.computeIfAbsent(leader, connection -> new SourceFetcher(this, connection));
+    }
+
+    private void route(MirrorPartition partition, @Nullable SourceFetcher to) {
+        SourceFetcher from = to == null ? routes.remove(partition) : routes.put(partition, to);
+        if (from != null && !from.equals(to)) {
+            from.remove(partition);
+        }
+        if (to != null) {
+            to.add(partition);
+        }
+    }
+}

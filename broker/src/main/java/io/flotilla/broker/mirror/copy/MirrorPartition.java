@@ -1,0 +1,270 @@
+package io.flotilla.broker.mirror.copy;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ServingRules;
+import io.flotilla.log.mirror.MirrorMark;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import io.flotilla.wire.message.Message;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A mirror partition during one term of this broker as its leader: when it may fetch, and what it reports. */
+final class MirrorPartition {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorPartition.class);
+
+    /** One fetch commits while the next is under way. */
+    private static final int MAX_UNCOMMITTED_FETCHES = 2;
+
+    private static final long MIN_BACKOFF_MS = 50;
+    private static final long MAX_BACKOFF_MS = 1_000;
+
+    /** A source broker's metadata may be stale, so a deleted or re-created topic must stay so for this long. */
+    private static final long CONFIRM_MS = 5_000;
+
+    private final Replica replica;
+    private final int term;
+    private final MirrorTopic topic;
+    private final CopyLog copy;
+    private final CopyLag lag = new CopyLag();
+    private final Clock clock;
+    private final ServingRules rules;
+
+    /** The source's current leader epoch, by its metadata. */
+    private int leaderEpoch = MirrorMark.NO_EPOCH;
+
+    private boolean needsProbe = true;
+    private int uncommittedFetches;
+    private long lastActiveNanos;
+    private long retryNanos;
+    private long backoffMs = MIN_BACKOFF_MS;
+    private @Nullable Trouble trouble;
+    private @Nullable Trouble suspected;
+    private long suspectedNanos;
+
+    /** Why the link does not copy; null while it does. */
+    private @Nullable String paused;
+
+    MirrorPartition(Replica replica, MirrorTopic topic, Clock clock, ServingRules rules) {
+        this.replica = replica;
+        this.term = replica.term();
+        this.topic = topic;
+        this.copy = new CopyLog(replica, topic);
+        this.clock = clock;
+        this.rules = rules;
+        this.retryNanos = clock.nanoTime();
+        this.lastActiveNanos = retryNanos;
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    /** The mirror record as of this object's creation; only its stage and partition count may have changed. */
+    MirrorTopic topic() {
+        return topic;
+    }
+
+    String topicName() {
+        return replica.log().id().topic();
+    }
+
+    int index() {
+        return replica.id().partition();
+    }
+
+    boolean hasSourceTopicId() {
+        return !topic.sourceTopicId().equals(Message.ZERO_UUID);
+    }
+
+    CopyLog copy() {
+        return copy;
+    }
+
+    CopyLag lag() {
+        return lag;
+    }
+
+    ServingRules rules() {
+        return rules;
+    }
+
+    /** Whether the replica still leads in this term and generation. */
+    boolean isCurrent() {
+        return replica.isLeading() && replica.term() == term && record().generation() == topic.generation();
+    }
+
+    private MirrorTopic record() {
+        return Objects.requireNonNull(replica.mirror().topic());
+    }
+
+    boolean mustPromote() {
+        return !record().stage().copies() || copy.isOpening();
+    }
+
+    boolean isCopying() {
+        return isCurrent() && paused == null && record().stage().copies() && copy.isOpenToSource();
+    }
+
+    void pause(@Nullable String why) {
+        paused = why;
+    }
+
+    /** See {@link CopyLag#completeMs}; earlier leaders have stored theirs. */
+    long completeMs() {
+        MirrorMark mark = copy.mark();
+        return Math.max(lag.completeMs(), mark == null ? -1 : mark.progress().completeMs());
+    }
+
+    // ---- when to fetch
+
+    /** @param shortOfMemory then only partitions without uncommitted records fetch, so that stalled ones starve no other */
+    boolean isReady(long nowNanos, boolean shortOfMemory) {
+        return nowNanos - retryNanos >= 0
+                && uncommittedFetches < (shortOfMemory ? 1 : MAX_UNCOMMITTED_FETCHES)
+                && isCopying()
+                && replica.mirror().hasCapacity();
+    }
+
+    /** How long ago it last copied something, or began. */
+    long idleMs(long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - lastActiveNanos);
+    }
+
+    /** A fetch has been appended; the task runs once it is committed or lost. */
+    void appended(Runnable settled) {
+        uncommittedFetches++;
+        lastActiveNanos = clock.nanoTime();
+        replica.mirror().afterCommit(() -> {
+            uncommittedFetches--;
+            settled.run();
+        });
+    }
+
+    int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    void setLeaderEpoch(int epoch) {
+        leaderEpoch = epoch;
+    }
+
+    /** Whether the source's log must be compared with the copy before the next fetch. */
+    boolean needsProbe() {
+        return needsProbe;
+    }
+
+    void setNeedsProbe(boolean needed) {
+        needsProbe = needed;
+    }
+
+    /** Waits before the next request, and longer each time until a fetch succeeds. */
+    void backOff() {
+        retryNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMs);
+        backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
+    }
+
+    // ---- trouble
+
+    void succeeded() {
+        trouble = null;
+        backoffMs = MIN_BACKOFF_MS;
+    }
+
+    /** Reports trouble that may pass, and retries. */
+    void fail(Trouble why) {
+        if (why.cause() != null && !why.equals(trouble)) {
+            LOG.warn("{}: the mirror has stopped ({}). {}", replica.name(), why.cause(), why.problem());
+        }
+        trouble = why;
+        backOff();
+    }
+
+    /** Stops for good. If the log does not take the entry now, the next attempt finds the same trouble. */
+    void stop(Trouble why) {
+        fail(why);
+        copy.stop(why);
+    }
+
+    /** Whether the source's metadata, which lacks the topic if it is null, describes the topic that this one copies. Reports why not. */
+    boolean checkIdentity(MetadataResponse.@Nullable Topic source) {
+        short error = source == null ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code() : source.errorCode();
+        if (source == null || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+            // With an id, a topic that comes back can be told from its successor.
+            suspect(Trouble.deleted(), !hasSourceTopicId());
+        } else if (error != ErrorCode.NONE.code()) {
+            fail(Trouble.ofCode(error, topicName()));
+        } else if (hasSourceTopicId()
+                && !source.topicId().equals(Message.ZERO_UUID)
+                && !source.topicId().equals(topic.sourceTopicId())) {
+            suspect(Trouble.recreated(), true);
+        } else {
+            suspected = null;
+            return true;
+        }
+        return false;
+    }
+
+    private void suspect(Trouble why, boolean isFinal) {
+        if (!why.equals(suspected)) {
+            suspected = why;
+            suspectedNanos = clock.nanoTime();
+        }
+        if (TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - suspectedNanos) < CONFIRM_MS) {
+            fail(Trouble.unavailable(why.problem()));
+        } else if (isFinal) {
+            stop(why);
+        } else {
+            fail(why);
+        }
+    }
+
+    // ---- the report
+
+    DescribeMirrorsResponse.Partition describe() {
+        MirrorMark mark = copy.mark();
+        DescribeMirrorsResponse.Partition.Builder report = DescribeMirrorsResponse.Partition.builder()
+                .partition(index())
+                .leaderEpoch(term)
+                .startOffset(mark == null ? -1 : mark.progress().startOffset())
+                .copiedOffset(replica.highWatermark())
+                .sourceEnd(lag.sourceEnd())
+                .sourceSeenMs(lag.sourceSeenMs())
+                .lagMs(lag.lagMs(replica.highWatermark(), clock.millis()))
+                .openTransactions(replica.openTransactions())
+                .skippedOffsets(mark == null ? 0 : mark.progress().skippedOffsets());
+        MirrorMark.End end = mark == null ? null : mark.end();
+        if (end instanceof MirrorMark.Promoted promoted && !replica.mirror().isClosed()) {
+            return report.state(CopyState.PROMOTED.code())
+                    .promotedAt(promoted.offset())
+                    .build();
+        }
+        Trouble shown = end instanceof MirrorMark.Stopped stopped
+                ? new Trouble(stopped.cause(), stopped.problem())
+                : copy.isAheadOfMetadata() ? null : copy.adoptionTrouble();
+        if (shown == null && paused != null) {
+            return report.state(CopyState.PAUSED.code()).problem(paused).build();
+        }
+        shown = shown == null ? trouble : shown;
+        if (shown != null) {
+            CopyState state = shown.cause() == null ? CopyState.SOURCE_UNAVAILABLE : CopyState.STOPPED;
+            return report.state(state.code())
+                    .cause(shown.cause())
+                    .problem(shown.problem())
+                    .build();
+        }
+        return report.state((lag.sourceEnd() < 0 ? CopyState.STARTING : CopyState.COPYING).code())
+                .problem(
+                        replica.directory().isShortOfSpace()
+                                ? "The disk of broker " + replica.leaderId()
+                                        + " is short of space; the copy waits for more"
+                                : null)
+                .build();
+    }
+}

@@ -1,0 +1,135 @@
+package io.flotilla.broker.mirror.copy;
+
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.mirror.source.SourceConnection;
+import io.flotilla.broker.mirror.source.SourceException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Fetches for the partitions of one loop that one source broker leads: one request at a time, for all that are ready. */
+final class SourceFetcher {
+    private static final int MAX_WAIT_MS = 500;
+    private static final int MIN_WAIT_MS = 5;
+    private static final long POLL_MS = 50;
+    private static final int MAX_BYTES = 8 << 20;
+    private static final int PARTITION_BYTES = 1 << 20;
+    private static final int PARTITION_BYTES_WHEN_SHORT = 128 << 10;
+
+    private final LinkCopier link;
+    private final SourceConnection source;
+
+    /** Those served longest ago come first, because a source fills its response in order. */
+    private final Set<MirrorPartition> partitions = new LinkedHashSet<>();
+
+    private boolean busy;
+    private boolean probedLast;
+    private EventLoop.@Nullable Timer timer;
+
+    SourceFetcher(LinkCopier link, SourceConnection source) {
+        this.link = link;
+        this.source = source;
+    }
+
+    void add(MirrorPartition partition) {
+        partitions.add(partition);
+        wakeIn(0);
+    }
+
+    void remove(MirrorPartition partition) {
+        partitions.remove(partition);
+    }
+
+    boolean isEmpty() {
+        return partitions.isEmpty();
+    }
+
+    /** Whether an answer from this broker still counts for a partition. */
+    boolean wants(MirrorPartition partition) {
+        return partitions.contains(partition) && partition.isCopying();
+    }
+
+    /** A partition has appended a response's batches. */
+    void appended(MirrorPartition partition, long bytes) {
+        if (partitions.remove(partition)) {
+            partitions.add(partition);
+        }
+        link.traffic().copied(bytes);
+        link.memory().add(bytes);
+        partition.appended(() -> {
+            link.memory().add(-bytes);
+            next();
+        });
+    }
+
+    private void wakeIn(long delayMs) {
+        if (timer == null && !busy) {
+            timer = link.loop().schedule(this::next, delayMs);
+        }
+    }
+
+    private void next() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+        if (busy || partitions.isEmpty()) {
+            return;
+        }
+        long nowNanos = link.clock().nanoTime();
+        boolean shortOfMemory = link.memory().isShort();
+        List<MirrorPartition> toProbe = new ArrayList<>();
+        List<MirrorPartition> toFetch = new ArrayList<>();
+        long maxWaitMs = MAX_WAIT_MS;
+        for (MirrorPartition partition : partitions) {
+            boolean ready = partition.isReady(nowNanos, shortOfMemory);
+            if (ready) {
+                (partition.needsProbe() ? toProbe : toFetch).add(partition);
+            }
+            if (!ready || partition.needsProbe()) {
+                // One that was just active is soon ready again, and must not wait behind a long poll of idle ones.
+                maxWaitMs = Math.min(maxWaitMs, Math.max(MIN_WAIT_MS, partition.idleMs(nowNanos)));
+            }
+        }
+        long pauseMs = link.traffic().pauseMs();
+        if (!toProbe.isEmpty() && (toFetch.isEmpty() || !probedLast)) {
+            probedLast = true;
+            run(toProbe, probe(toProbe));
+        } else if (toFetch.isEmpty() || pauseMs > 0) {
+            wakeIn(pauseMs > 0 ? Math.min(pauseMs, MAX_WAIT_MS) : POLL_MS);
+        } else {
+            probedLast = false;
+            int maxBytes = link.traffic().fetchBytes(MAX_BYTES);
+            int share =
+                    shortOfMemory ? PARTITION_BYTES_WHEN_SHORT : Math.max(PARTITION_BYTES, maxBytes / toFetch.size());
+            run(toFetch, new SourceFetch(this, link, toFetch).run(source, (int) maxWaitMs, maxBytes, share));
+        }
+    }
+
+    private CompletableFuture<Void> probe(List<MirrorPartition> asked) {
+        return new SourceProbe(asked, link.clock()).run(source, this::wants).thenAccept(answered -> {
+            if (!answered) {
+                link.refreshSoon();
+            }
+        });
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The action handles both outcomes.
+    private void run(List<MirrorPartition> asked, CompletableFuture<Void> request) {
+        busy = true;
+        request.whenCompleteAsync(
+                (nothing, failure) -> {
+                    busy = false;
+                    if (failure != null) {
+                        Trouble trouble = Trouble.of(SourceException.of(failure));
+                        asked.stream().filter(this::wants).forEach(partition -> partition.fail(trouble));
+                        link.refreshSoon();
+                    }
+                    next();
+                },
+                link.loop());
+    }
+}

@@ -1,0 +1,80 @@
+package io.flotilla.broker.mirror.copy;
+
+import io.flotilla.broker.mirror.source.SourceException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a partition does not copy.
+ *
+ * @param cause the word that a stopped partition reports; null if the source is only unavailable
+ * @param problem what happened, and what to do
+ */
+record Trouble(@Nullable String cause, String problem) {
+    private static final String KEEP_OR_COPY_AGAIN =
+            " Run `flotilla mirror failover` to keep this copy, or delete the topic here to copy it again";
+
+    static Trouble unavailable(String problem) {
+        return new Trouble(null, problem);
+    }
+
+    static Trouble of(SourceException failure) {
+        return new Trouble(
+                failure.kind() == SourceException.Kind.OTHER_CLUSTER ? "other-cluster" : null, failure.getMessage());
+    }
+
+    static Trouble ofCode(short errorCode, String topic) {
+        return of(SourceException.ofCode(errorCode, "read topic " + topic, "READ on the topic"));
+    }
+
+    static Trouble diverged(long sourceOffset, long end) {
+        return new Trouble(
+                "diverged",
+                "This copy ends at offset " + end + ", but the source has lost or replaced records from offset "
+                        + sourceOffset + " or earlier, as after an unclean election." + KEEP_OR_COPY_AGAIN);
+    }
+
+    static Trouble recreated() {
+        return new Trouble("source-recreated", "The source has another topic of this name now." + KEEP_OR_COPY_AGAIN);
+    }
+
+    static Trouble deleted() {
+        return new Trouble(
+                "source-deleted",
+                "The source no longer has this partition. Run `flotilla mirror failover` to keep this copy, or delete the"
+                        + " topic here");
+    }
+
+    static Trouble tooFarBehind(long offset, long deleteRetentionMs) {
+        return new Trouble(
+                "too-far-behind",
+                "The source compacted offset " + offset + " while this copy lagged by more than delete.retention.ms ("
+                        + deleteRetentionMs + "), so it may miss tombstones or transaction markers. Raise that setting"
+                        + " at the source, then delete the topic here to copy it again");
+    }
+
+    static Trouble oldFormat(long offset) {
+        return new Trouble(
+                "old-format",
+                "The source stores offset " + offset
+                        + " in message format 0 or 1, which Flotilla does not read. The copy"
+                        + " goes on once the source has deleted those records");
+    }
+
+    static Trouble corrupt(long offset, String what) {
+        return unavailable("The source's batch at offset " + offset + " is unusable: " + what
+                + ". If this lasts, move the partition's leader at the source");
+    }
+
+    static Trouble notAdoptable(long end, long adoptedAt) {
+        String fix = " Delete the topic here to copy it again, or run `flotilla mirror failover` to keep it as it is";
+        return end > adoptedAt
+                ? new Trouble(
+                        "longer-than-source",
+                        "This partition holds " + (end - adoptedAt) + " records that the source lacks, from offset "
+                                + adoptedAt + " on. Save them if you need them." + fix)
+                : new Trouble(
+                        "shorter-than-source",
+                        "The source copied this partition up to offset " + adoptedAt + ", but it now ends at " + end
+                                + ", so its records may differ." + fix);
+    }
+}
