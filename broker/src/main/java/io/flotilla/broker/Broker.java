@@ -24,6 +24,7 @@ import io.flotilla.broker.features.LogDirComponent;
 import io.flotilla.broker.features.MaintenanceComponent;
 import io.flotilla.broker.features.MetricsComponent;
 import io.flotilla.broker.features.MirrorComponent;
+import io.flotilla.broker.features.MirrorVerifyComponent;
 import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.features.QuotaComponent;
 import io.flotilla.broker.features.RecordsComponent;
@@ -140,6 +141,7 @@ public final class Broker {
         all.add(new RestoreComponent(parts, controller.leader(), groups.coordinators(), tier.services()));
         MirrorComponent mirrors = new MirrorComponent(parts, link -> null);
         all.add(mirrors);
+        all.add(new MirrorVerifyComponent(parts));
         all.add(new MetricsComponent(parts, groups, shareState.offsets(), mirrors.series()));
         all.addAll(optional.create(parts));
         all.add(listener);

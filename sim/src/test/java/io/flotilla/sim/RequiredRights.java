@@ -49,6 +49,7 @@ import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
+import io.flotilla.wire.message.DigestMirrorRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
 import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.FetchRequest;
@@ -671,6 +672,13 @@ final class RequiredRights {
                         "DescribeMirrors",
                         (topic, version) -> DescribeMirrorsRequest.builder().build(),
                         cluster(DESCRIBE)),
+                row(
+                        "DigestMirror",
+                        (topic, version) -> DigestMirrorRequest.builder()
+                                .topic(topic.name())
+                                .build(),
+                        cluster(DESCRIBE),
+                        topic(READ)),
                 row(
                         "Rebalance",
                         (topic, version) ->

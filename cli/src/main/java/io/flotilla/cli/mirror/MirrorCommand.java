@@ -28,8 +28,10 @@ import picocli.CommandLine.Spec;
         description = "Copy topics from another cluster with the same offsets, and switch over.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
+            CheckCommand.class,
             LinkCommand.Create.class,
             LinkCommand.Update.class,
+            VerifyCommand.class,
             PromoteCommand.class,
             FailoverCommand.class,
         })

@@ -42,6 +42,7 @@ import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
+import io.flotilla.wire.message.DigestMirrorRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
 import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.FetchRequest;
@@ -202,7 +203,8 @@ public enum ApiKey {
     VERIFY_REMOTE(VerifyRemoteRequest.API),
     DESCRIBE_REMOTE(DescribeRemoteRequest.API),
     ALTER_MIRROR(AlterMirrorRequest.API),
-    DESCRIBE_MIRRORS(DescribeMirrorsRequest.API);
+    DESCRIBE_MIRRORS(DescribeMirrorsRequest.API),
+    DIGEST_MIRROR(DigestMirrorRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

@@ -1,4 +1,4 @@
-package io.flotilla.client.records;
+package io.flotilla.wire.fetched;
 
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.RecordBatch;
@@ -11,21 +11,21 @@ import org.jspecify.annotations.NullMarked;
 
 /** Finds the batches of aborted transactions in one partition of a Fetch response. For one thread. */
 @NullMarked
-final class AbortedBatches {
+public final class AbortedBatches {
     private final Queue<FetchResponse.AbortedTransaction> ahead =
             new PriorityQueue<>(Comparator.comparingLong(FetchResponse.AbortedTransaction::firstOffset));
 
     /** The producers whose aborted transaction has begun, and whose marker has not come yet. */
     private final Set<Long> aborting = new HashSet<>();
 
-    AbortedBatches(FetchResponse.Partition fetched) {
+    public AbortedBatches(FetchResponse.Partition fetched) {
         if (fetched.abortedTransactions() != null) {
             ahead.addAll(fetched.abortedTransactions());
         }
     }
 
     /** Whether a batch is a marker or holds aborted records. Call it for every batch, in offset order. */
-    boolean hides(RecordBatch batch) {
+    public boolean hides(RecordBatch batch) {
         while (!ahead.isEmpty() && ahead.element().firstOffset() <= batch.lastOffset()) {
             aborting.add(ahead.remove().producerId());
         }

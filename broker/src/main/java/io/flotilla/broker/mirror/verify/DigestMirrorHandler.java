@@ -1,0 +1,136 @@
+package io.flotilla.broker.mirror.verify;
+
+import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.log.mirror.MirrorMark;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DigestMirrorRequest;
+import io.flotilla.wire.message.DigestMirrorResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * DigestMirror (32082): the bounds of a mirror partition or its source, or the digests of some records.
+ *
+ * <p>Both sides are digested only below the end of the copy. Beyond it, the source has records that the caller may not read, and the
+ * caller could write guesses to a promoted topic and compare their digests.
+ */
+public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, DigestMirrorResponse> {
+    private final MetadataCache metadata;
+    private final Replicas replicas;
+    private final MirrorDigests digests;
+
+    public DigestMirrorHandler(MetadataCache metadata, Replicas replicas, MirrorDigests digests) {
+        this.metadata = metadata;
+        this.replicas = replicas;
+        this.digests = digests;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DIGEST_MIRROR;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<DigestMirrorRequest, DigestMirrorResponse> access() {
+        return Access.both(
+                Access.cluster(Operation.DESCRIBE),
+                Access.resource(Operation.READ, ResourceType.TOPIC, DigestMirrorRequest::topic));
+    }
+
+    /** A comparison begins with the source's bounds. A line for each page would flood the audit log. */
+    @Override
+    public List<Change> changes(DigestMirrorRequest request, DigestMirrorResponse response) {
+        return request.source() && request.offset() < 0
+                ? List.of(Change.ofTopic(
+                        request.topic(),
+                        "verify partition " + request.partition() + " with link " + request.link(),
+                        response.errorCode()))
+                : List.of();
+    }
+
+    @Override
+    public CompletableFuture<DigestMirrorResponse> handle(RequestContext context, DigestMirrorRequest request) {
+        MetadataImage image = metadata.image();
+        TopicInfo topic = image.topic(request.topic());
+        MirrorTopic mirror = topic == null ? null : image.mirrors().topic(topic.id());
+        if (mirror == null
+                || !mirror.link().equals(request.link())
+                || request.partition() < 0
+                || request.partition() >= mirror.partitions()) {
+            throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The partition is no mirror of this link");
+        }
+        Replica replica = replicas.get(new PartitionId(mirror.topicId(), request.partition()));
+        if (replica == null || !replica.isLeading()) {
+            throw new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This broker does not lead the partition");
+        }
+        return PartitionCalls.ask(replica, () -> answer(request, mirror, replica));
+    }
+
+    private CompletableFuture<DigestMirrorResponse> answer(
+            DigestMirrorRequest request, MirrorTopic mirror, Replica replica) {
+        long copied = copiedOffset(mirror, replica);
+        if (request.offset() >= copied || (request.offset() >= 0 && request.offset() < replica.logStartOffset())) {
+            throw new ApiException(ErrorCode.OFFSET_OUT_OF_RANGE, "The copy does not include this offset");
+        }
+        if (request.offset() >= 0) {
+            return digests.read(request, mirror, copied);
+        }
+        DigestMirrorResponse.Builder bounds = DigestMirrorResponse.builder()
+                .copiedOffset(copied)
+                .compacted(replica.config().compact());
+        return request.source()
+                ? digests.sourceBounds(request, mirror, bounds)
+                : CompletableFuture.completedFuture(bounds.startOffset(replica.logStartOffset())
+                        .stableOffset(replica.lastStableOffset())
+                        .highWatermark(replica.highWatermark())
+                        .build());
+    }
+
+    private static long copiedOffset(MirrorTopic mirror, Replica replica) {
+        MirrorMark mark = replica.log().mirror().latest();
+        if (mark == null || mark.generation() != mirror.generation()) {
+            return 0;
+        }
+        if (mark.end() instanceof MirrorMark.Opening opening) {
+            return Math.min(opening.offset(), replica.highWatermark());
+        }
+        if (mark.end() instanceof MirrorMark.Promoted promoted) {
+            return Math.min(promoted.offset(), replica.highWatermark());
+        }
+        return replica.highWatermark();
+    }
+
+    @Override
+    public DigestMirrorResponse error(
+            RequestContext context, DigestMirrorRequest request, ErrorCode error, String message) {
+        return DigestMirrorResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
+    }
+}

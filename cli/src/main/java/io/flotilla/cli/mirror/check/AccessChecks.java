@@ -1,0 +1,110 @@
+package io.flotilla.cli.mirror.check;
+
+import io.flotilla.broker.mirror.rules.MirroredAcls;
+import io.flotilla.cli.mirror.check.Findings.Level;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.admin.Quotas;
+import io.flotilla.client.admin.Users;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeAclsResponse;
+import io.flotilla.wire.message.DescribeClientQuotasResponse;
+import io.flotilla.wire.message.ListGroupsRequest;
+import io.flotilla.wire.message.ListGroupsResponse;
+import io.flotilla.wire.message.MetadataResponse;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** What a cluster keeps about its clients: ACLs, users, quotas and groups. */
+final class AccessChecks {
+    private static final String DESCRIBE = "DESCRIBE on the cluster";
+
+    private AccessChecks() {}
+
+    static void run(Source source) {
+        Findings findings = source.findings();
+        source.read("ACLs", DESCRIBE, Source.CLUSTER, () -> acls(source)).ifPresent(acls -> checkAcls(acls, findings));
+        source.read("SCRAM users", DESCRIBE, Source.CLUSTER, () -> new Users(source.client()).list())
+                .ifPresent(users -> users.keySet()
+                        .forEach(user -> findings.add(
+                                Level.WARNING,
+                                "scram-user",
+                                "The passwords of these SCRAM users cannot be copied.",
+                                "Create each with `flotilla user create`, with the same password if clients keep theirs.",
+                                user)));
+        source.read("quotas", "DESCRIBE_CONFIGS on the cluster", Source.CLUSTER, () -> new Quotas(source.client())
+                        .list(List.of(), false))
+                .ifPresent(quotas -> quotas.forEach(quota -> findings.add(
+                        Level.WARNING,
+                        "quota",
+                        "A link does not copy quotas.",
+                        "Set them with `flotilla quota create`; see docs/operate/quotas.md.",
+                        describe(quota))));
+        for (MetadataResponse.Broker broker : source.cluster().brokers()) {
+            source.read("groups", DESCRIBE, "broker " + broker.nodeId(), () -> groups(source, broker.nodeId()))
+                    .ifPresent(groups -> groups.forEach(group -> checkGroup(group, findings)));
+        }
+    }
+
+    private static MirroredAcls acls(Source source) {
+        DescribeAclsResponse response = source.client().call(MirroredAcls.request(), DescribeAclsResponse.class);
+        if (response.errorCode() != ErrorCode.SECURITY_DISABLED.code()) {
+            ClientException.check(response.errorCode(), "listing them", response.errorMessage());
+        }
+        return MirroredAcls.of(response.resources());
+    }
+
+    private static void checkAcls(MirroredAcls acls, Findings findings) {
+        acls.refused().forEach(acl -> add(Level.PROBLEM, "acl-refused", acl, findings));
+        acls.ignored().forEach(acl -> add(Level.WARNING, "acl-ignored", acl, findings));
+        acls.copied()
+                .forEach(acl -> findings.add(
+                        Level.NOTE,
+                        "acl-copied",
+                        "A link copies these ACLs only on request.",
+                        "Turn on authorization in Flotilla, and create the link with --acls.",
+                        MirroredAcls.describe(acl)));
+    }
+
+    private static void add(Level level, String kind, MirroredAcls.Skipped acl, Findings findings) {
+        findings.add(
+                level,
+                kind,
+                "A link does not copy such an ACL: " + acl.reason() + ".",
+                Findings.sentence(acl.advice()),
+                acl.acl());
+    }
+
+    private static String describe(DescribeClientQuotasResponse.Entry quota) {
+        return quota.entity().stream()
+                        .map(part ->
+                                part.entityType() + "=" + Objects.requireNonNullElse(part.entityName(), "<default>"))
+                        .collect(Collectors.joining(" "))
+                + quota.values().stream()
+                        .map(value -> value.key() + "="
+                                + BigDecimal.valueOf(value.value())
+                                        .stripTrailingZeros()
+                                        .toPlainString())
+                        .sorted()
+                        .collect(Collectors.joining(" ", " (", ")"));
+    }
+
+    private static List<ListGroupsResponse.Group> groups(Source source, int broker) {
+        ListGroupsResponse response =
+                source.client().call(broker, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+        ClientException.check(response.errorCode(), "listing them", null);
+        return response.groups();
+    }
+
+    private static void checkGroup(ListGroupsResponse.Group group, Findings findings) {
+        if (group.groupType().equalsIgnoreCase("share") || group.protocolType().equals("share")) {
+            findings.add(
+                    Level.WARNING,
+                    "share-group",
+                    "A link does not copy the progress of share groups.",
+                    "Let them finish at the source, then set their start here with `flotilla group seek --create share`.",
+                    group.groupId());
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.flotilla.cli.mirror;
+
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.config.BrokerConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of one broker in this process. */
+record OneBroker(Broker broker, String address) implements AutoCloseable {
+    static OneBroker start(Path directory, String protocol, Map<String, String> settings) throws Exception {
+        String address = freeAddress();
+        Map<String, String> properties = new HashMap<>(settings);
+        properties.put("node.id", "1");
+        properties.put("log.dirs", directory.toString());
+        properties.put("metrics.listener", freeAddress());
+        properties.put("listeners", protocol + "://" + address);
+        Broker broker = Broker.start(BrokerConfig.of(properties));
+        broker.ready().get(60, TimeUnit.SECONDS);
+        return new OneBroker(broker, address);
+    }
+
+    static String freeAddress() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + socket.getLocalPort();
+        }
+    }
+
+    @Override
+    public void close() {
+        broker.shutdown();
+    }
+}

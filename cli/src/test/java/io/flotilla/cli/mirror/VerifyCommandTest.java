@@ -1,0 +1,133 @@
+package io.flotilla.cli.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.cli.CommandFixture;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.testing.Await;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DigestMirrorRequest;
+import io.flotilla.wire.message.DigestMirrorResponse;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code mirror verify} between two clusters, through the brokers and with {@code --source}. */
+@Tag("full")
+class VerifyCommandTest extends CommandFixture {
+    private static final Map<String, String> SMALL = Map.of("transaction.state.log.num.partitions", "1");
+
+    @TempDir
+    Path dir;
+
+    private OneBroker source;
+    private OneBroker mirror;
+
+    @Test
+    void comparesUpToThePromotionAndNamesDifferences() throws Exception {
+        try (OneBroker old = OneBroker.start(dir.resolve("old"), "PLAINTEXT", SMALL);
+                OneBroker fresh = OneBroker.start(
+                        dir.resolve("new"), "PLAINTEXT", Map.of("mirror.link.old.bootstrap.servers", old.address()));
+                KafkaProducer<String, String> shop = producer(old, Map.of("transactional.id", "shop"))) {
+            source = old;
+            mirror = fresh;
+            assertThat(run(source, "topic create orders --partitions 1")).isZero();
+            writeTransactions(shop);
+            assertThat(run(mirror, "mirror create old --topics orders"))
+                    .as(err())
+                    .isZero();
+            Await.until(
+                    "all is copied",
+                    () -> run(mirror, "mirror verify old") == 0
+                            && out().contains("6 to 6")
+                            && !out().contains("not copied"));
+            verify(0, "Compared 4 records in 1 partition: no difference", "open transaction");
+
+            assertThat(run(mirror, "mirror failover old --yes")).as(err()).isZero();
+            shop.commitTransaction();
+            write(mirror, "new");
+            Await.until("the source has committed", () -> run(mirror, "mirror verify old") == 1);
+            verify(1, "Topic orders, partition 0, offset 6, field aborted", "after the promotion");
+            digestsEndWithTheCopy();
+
+            assertThat(run(source, "topic delete orders")).as(err()).isZero();
+            assertThat(run(source, "topic create orders --partitions 1")).isZero();
+            write(source, "other");
+            assertThat(run(mirror, "mirror verify old")).isEqualTo(1);
+            assertThat(out()).contains("Could not verify orders-0", "re-created");
+            assertThat(run(mirror, "mirror verify old --source " + source.address()))
+                    .isEqualTo(1);
+            assertThat(out())
+                    .contains("offset 0, field value", "the source ends here")
+                    .doesNotContain("field key");
+        }
+    }
+
+    /** Commits offsets 0 and 1, aborts 3 and 4, and leaves 6 open. */
+    private static void writeTransactions(KafkaProducer<String, String> shop) {
+        shop.initTransactions();
+        for (int transaction = 0; transaction < 3; transaction++) {
+            shop.beginTransaction();
+            for (int i = 0; i < (transaction < 2 ? 2 : 1); i++) {
+                assertThat(shop.send(new ProducerRecord<>("orders", "key", "value" + i)))
+                        .isNotNull();
+            }
+            shop.flush();
+            if (transaction == 0) {
+                shop.commitTransaction();
+            } else if (transaction == 1) {
+                shop.abortTransaction();
+            }
+        }
+    }
+
+    /** Otherwise a user could write guesses, and compare their digests with those of the source's later records. */
+    private void digestsEndWithTheCopy() {
+        try (KafkaClient client = KafkaClient.connect(mirror.address(), 15_000)) {
+            for (boolean side : List.of(true, false)) {
+                DigestMirrorResponse last =
+                        client.call(new DigestMirrorRequest("old", "orders", 0, side, 6), DigestMirrorResponse.class);
+                assertThat(last.digests()).hasSize(1);
+                assertThat(last.nextOffset()).isEqualTo(7);
+                DigestMirrorResponse beyond =
+                        client.call(new DigestMirrorRequest("old", "orders", 0, side, 7), DigestMirrorResponse.class);
+                assertThat(beyond.errorCode()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE.code());
+            }
+        }
+    }
+
+    private void verify(int exitCode, String... texts) {
+        for (String option : List.of("", " --source " + source.address())) {
+            assertThat(run(mirror, "mirror verify old" + option))
+                    .as(() -> out() + err())
+                    .isEqualTo(exitCode);
+            assertThat(out()).contains(texts);
+        }
+    }
+
+    private static void write(OneBroker cluster, String value) throws Exception {
+        try (KafkaProducer<String, String> producer = producer(cluster, Map.of())) {
+            producer.send(new ProducerRecord<>("orders", "key", value)).get();
+        }
+    }
+
+    private static KafkaProducer<String, String> producer(OneBroker cluster, Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("bootstrap.servers", cluster.address());
+        all.put("compression.type", "gzip");
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
+
+    private int run(OneBroker cluster, String command) {
+        out.reset();
+        err.reset();
+        return flotilla((command + " -b " + cluster.address()).split(" ", -1));
+    }
+}

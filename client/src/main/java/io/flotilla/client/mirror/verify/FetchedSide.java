@@ -1,0 +1,99 @@
+package io.flotilla.client.mirror.verify;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.fetched.RecordDigests;
+import io.flotilla.wire.fetched.RecordDigests.Page;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.ListOffsetsRequest;
+import io.flotilla.wire.message.ListOffsetsResponse;
+import io.flotilla.wire.record.InvalidBatchException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** A side that the command reads itself, as a consumer. */
+final class FetchedSide implements Side {
+    private static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
+
+    private final Leaders leaders;
+    private final KafkaClient client;
+    private final TopicPartition partition;
+    private final String doing;
+    private final RecordDigests digests;
+
+    FetchedSide(Leaders leaders, TopicPartition partition, String name, byte[] secret) {
+        this.leaders = leaders;
+        this.client = leaders.client();
+        this.partition = partition;
+        this.doing = "reading the " + name;
+        this.digests = new RecordDigests(secret, partition.toString(), MAX_DECOMPRESSED_BYTES);
+    }
+
+    @Override
+    public Bounds bounds() {
+        return leaders.ask(partition, (leader, topicId) -> {
+            long start = offset(leader, Topics.EARLIEST, Isolation.READ_UNCOMMITTED);
+            long stable = offset(leader, Topics.LATEST, Isolation.READ_COMMITTED);
+            return new Bounds(start, stable, stable, offset(leader, Topics.LATEST, Isolation.READ_UNCOMMITTED));
+        });
+    }
+
+    private long offset(int leader, long timestamp, Isolation isolation) {
+        ListOffsetsRequest request = ListOffsetsRequest.builder()
+                .replicaId(-1)
+                .isolationLevel(isolation.code())
+                .topics(List.of(new ListOffsetsRequest.Topic(
+                        partition.topic(),
+                        List.of(new ListOffsetsRequest.Partition(partition.partition(), -1, timestamp)))))
+                .timeoutMs(client.timeoutMs())
+                .build();
+        ListOffsetsResponse.Partition answer = client.call(leader, request, ListOffsetsResponse.class)
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0);
+        ClientException.check(answer.errorCode(), doing, null);
+        return answer.offset();
+    }
+
+    @Override
+    public @Nullable Page read(long offset) {
+        return leaders.ask(partition, (leader, topicId) -> fetch(leader, topicId, offset))
+                .orElse(null);
+    }
+
+    private Optional<Page> fetch(int leader, UUID topicId, long offset) {
+        FetchResponse response = client.call(
+                leader,
+                RecordDigests.fetch(partition.topic(), topicId, partition.partition(), offset),
+                FetchResponse.class);
+        ClientException.check(response.errorCode(), doing, null);
+        for (FetchResponse.Topic topic : response.responses()) {
+            for (FetchResponse.Partition fetched : topic.partitions()) {
+                if (fetched.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
+                    return Optional.empty();
+                }
+                ClientException.check(fetched.errorCode(), doing, null);
+                Page page = digest(fetched, offset);
+                if (page.nextOffset() > offset) {
+                    return Optional.of(page);
+                }
+            }
+        }
+        throw ClientException.of(ErrorCode.REQUEST_TIMED_OUT, doing, "it sends no records from offset " + offset);
+    }
+
+    private Page digest(FetchResponse.Partition fetched, long offset) {
+        try {
+            return digests.of(fetched, offset, Long.MAX_VALUE);
+        } catch (InvalidBatchException e) {
+            throw ClientException.fatal(doing + " at offset " + offset + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.flotilla.client.mirror.verify;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.MirrorStage;
+import io.flotilla.client.mirror.MirrorTopic;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DigestMirrorResponse;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the mirrors of a link with their source, one partition after the other. Used once, by one thread. */
+public final class MirrorVerification {
+    /** About 20 MB. */
+    private static final int MAX_GAPS = 250_000;
+
+    private static final long COPY_WAIT_MS = 3_000;
+
+    /** A source that is away, or refuses the login, must not be tried for every partition. */
+    private static final int MAX_UNREACHABLE_IN_A_ROW = 3;
+
+    private final KafkaClient cluster;
+    private final @Nullable KafkaClient source;
+    private final String link;
+    private final Progress progress;
+    private final byte[] secret = new byte[32];
+    private int partitions;
+    private int done;
+    private long records;
+    private int unreachable;
+
+    /** Has either a comparison, or the reason why there is none. */
+    public record Result(
+            TopicPartition partition,
+            @Nullable Comparison comparison,
+            @Nullable String failure) {}
+
+    /** Takes how far the work is, from 0 to 1, the current partition, and the number of records so far. */
+    public interface Progress {
+        void at(double fraction, TopicPartition partition, long records);
+    }
+
+    /** With a client of the source, this process reads both sides; without one, the leaders of the mirror do. */
+    public MirrorVerification(KafkaClient cluster, @Nullable KafkaClient source, String link, Progress progress) {
+        this.cluster = cluster;
+        this.source = source;
+        this.link = link;
+        this.progress = progress;
+        new SecureRandom().nextBytes(secret);
+    }
+
+    /** Returns a result for each mirrored partition of these topics. */
+    public List<Result> run(List<MirrorTopic> topics) {
+        partitions =
+                topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
+        List<Result> results = new ArrayList<>();
+        for (MirrorTopic topic : topics) {
+            Leaders here = new Leaders(cluster, topic.name());
+            Leaders there = source == null ? null : new Leaders(source, topic.name());
+            boolean promoted = topic.stage() == MirrorStage.OPENING || topic.stage() == MirrorStage.PROMOTED;
+            for (int i = 0; i < topic.partitions().size(); i++, done++) {
+                results.add(attempt(new TopicPartition(topic.name(), i), promoted, here, there));
+            }
+        }
+        return results;
+    }
+
+    private Result attempt(TopicPartition partition, boolean promoted, Leaders here, @Nullable Leaders there) {
+        if (unreachable >= MAX_UNREACHABLE_IN_A_ROW) {
+            return new Result(
+                    partition, null, "not tried, because " + unreachable + " partitions in a row could not be reached");
+        }
+        long startNanos = System.nanoTime();
+        try {
+            Comparison comparison = compare(partition, promoted, here, there);
+            records += comparison.records();
+            unreachable = 0;
+            return new Result(partition, comparison, null);
+        } catch (ClientException e) {
+            boolean timedOut = e.retriable() && System.nanoTime() - startNanos >= cluster.timeoutMs() * 1_000_000L;
+            unreachable = timedOut || e.error() == ErrorCode.INVALID_CONFIG ? unreachable + 1 : 0;
+            return new Result(partition, null, e.getMessage());
+        }
+    }
+
+    private Comparison compare(TopicPartition partition, boolean promoted, Leaders here, @Nullable Leaders there) {
+        LeaderDigests leader = new LeaderDigests(here, link, partition);
+        DigestMirrorResponse mirror = leader.describe();
+        return new PartitionComparer(
+                        there == null ? leader.side(true) : new FetchedSide(there, partition, "source", secret),
+                        there == null ? leader.side(false) : new FetchedSide(here, partition, "mirror", secret),
+                        mirror.compacted(),
+                        new PartitionComparer.Limits(MAX_GAPS, promoted ? 0 : COPY_WAIT_MS),
+                        (fraction, more) -> progress.at((done + fraction) / partitions, partition, records + more))
+                .run(mirror.copiedOffset(), promoted);
+    }
+}

@@ -1,0 +1,191 @@
+package io.flotilla.wire.fetched;
+
+import io.flotilla.wire.message.DigestMirrorResponse.Digest;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.BatchFault;
+import io.flotilla.wire.record.InvalidBatchException;
+import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RecordHeader;
+import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.TimestampType;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reduces fetched records to a digest of each field: the first 64 bits of SHA-256 over a secret and the field. Without the secret,
+ * nobody can compute the digest of a guess. Decompresses, so it must not run on an event loop. For one thread.
+ */
+public final class RecordDigests {
+    public static final int ABORTED = 1;
+    public static final int NO_KEY = 2;
+    public static final int NO_VALUE = 4;
+    public static final int LOG_APPEND_TIME = 8;
+
+    static final int MAX_PAGE_RECORDS = 50_000;
+    private static final int MAX_PAGE_BYTES = 32 << 20;
+    private static final int SECRET_BYTES = 16;
+    private static final int FETCH_BYTES = 1 << 20;
+    private static final int FETCH_WAIT_MS = 500;
+    private static final byte READ_COMMITTED = 1;
+
+    private enum Field {
+        TIMESTAMP,
+        KEY,
+        VALUE,
+        HEADERS
+    }
+
+    private final MessageDigest sha = sha256();
+    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    private final byte[] secret;
+    private final int maxDecompressedBytes;
+    private long pageBytes;
+
+    /** The digests of all records from the offset that was asked for up to {@code nextOffset}, in order. */
+    public record Page(List<Digest> digests, long nextOffset) {}
+
+    /**
+     * @param scope names the partition; digests of different scopes are unrelated
+     * @param maxDecompressedBytes the limit for one batch
+     */
+    public RecordDigests(byte[] secret, String scope, int maxDecompressedBytes) {
+        sha.update(secret);
+        this.secret = Arrays.copyOf(sha.digest(scope.getBytes(StandardCharsets.UTF_8)), SECRET_BYTES);
+        this.maxDecompressedBytes = maxDecompressedBytes;
+    }
+
+    /** Returns the request whose answer {@link #of} takes. */
+    public static FetchRequest fetch(String topic, UUID topicId, int partition, long offset) {
+        FetchRequest.Partition wanted = FetchRequest.Partition.builder()
+                .partition(partition)
+                .fetchOffset(offset)
+                .partitionMaxBytes(FETCH_BYTES)
+                .build();
+        return FetchRequest.builder()
+                .maxWaitMs(FETCH_WAIT_MS)
+                .minBytes(1)
+                .maxBytes(FETCH_BYTES)
+                .isolationLevel(READ_COMMITTED)
+                .topics(List.of(FetchRequest.Topic.builder()
+                        .topic(topic)
+                        .topicId(topicId)
+                        .partitions(List.of(wanted))
+                        .build()))
+                .build();
+    }
+
+    /**
+     * Digests the records of a {@code read_committed} fetch from offset {@code from}, below {@code limit}. A page has limits, so it may
+     * end before the fetched records do.
+     *
+     * @throws InvalidBatchException if the first batch is corrupt, too large or of an old format; a later one ends the page
+     */
+    public Page of(FetchResponse.Partition fetched, long from, long limit) {
+        List<Digest> digests = new ArrayList<>();
+        AbortedBatches aborted = new AbortedBatches(fetched);
+        BatchCursor cursor =
+                new BatchCursor().wrap(fetched.records() == null ? Unpooled.EMPTY_BUFFER : fetched.records());
+        long next = from;
+        pageBytes = 0;
+        while (next < limit && digests.size() < MAX_PAGE_RECORDS && pageBytes < MAX_PAGE_BYTES) {
+            BatchCursor.Step step = cursor.next();
+            if (step == BatchCursor.Step.END || step == BatchCursor.Step.TRUNCATED) {
+                break;
+            }
+            int before = digests.size();
+            try {
+                if (step == BatchCursor.Step.MALFORMED) {
+                    throw new InvalidBatchException(cursor.fault(), "no batch of format version 2");
+                }
+                next = add(cursor.batch(), aborted.hides(cursor.batch()), next, limit, digests);
+            } catch (InvalidBatchException e) {
+                if (next == from) {
+                    throw e;
+                }
+                return new Page(digests.subList(0, before), next);
+            }
+        }
+        return new Page(digests, next);
+    }
+
+    /** Returns the offset up to which the batch is digested. */
+    private long add(RecordBatch batch, boolean aborted, long from, long limit, List<Digest> digests) {
+        if (!batch.isCrcValid()) {
+            throw new InvalidBatchException(BatchFault.CRC_MISMATCH, "the batch fails its CRC");
+        }
+        if (!batch.isControl() && batch.recordCount() > 0) {
+            int flags = (aborted ? ABORTED : 0)
+                    | (batch.timestampType() == TimestampType.LOG_APPEND_TIME ? LOG_APPEND_TIME : 0);
+            Records.forEach(batch, maxDecompressedBytes, record -> {
+                if (record.offset() >= from && record.offset() < limit && digests.size() < MAX_PAGE_RECORDS) {
+                    digests.add(digest(record, flags));
+                }
+            });
+        }
+        return digests.size() == MAX_PAGE_RECORDS
+                ? digests.get(digests.size() - 1).offset() + 1
+                : Math.max(from, Math.min(batch.nextOffset(), limit));
+    }
+
+    private Digest digest(Record record, int batchFlags) {
+        begin(Field.TIMESTAMP, record.offset());
+        update(record.timestamp());
+        long timestamp = finish();
+        begin(Field.KEY, 0);
+        update(record.key());
+        long key = finish();
+        begin(Field.VALUE, record.offset());
+        update(record.value());
+        long value = finish();
+        begin(Field.HEADERS, record.offset());
+        for (RecordHeader header : record.headers()) {
+            update(Unpooled.wrappedBuffer(header.key().getBytes(StandardCharsets.UTF_8)));
+            update(header.value());
+        }
+        long headers = finish();
+        int flags = batchFlags | (record.key() == null ? NO_KEY : 0) | (record.value() == null ? NO_VALUE : 0);
+        return new Digest(record.offset(), (byte) flags, timestamp, key, value, headers);
+    }
+
+    private void begin(Field field, long offset) {
+        sha.update(secret);
+        sha.update((byte) field.name().charAt(0));
+        update(offset);
+    }
+
+    private void update(long value) {
+        sha.update(number.putLong(0, value).array());
+    }
+
+    private void update(@Nullable ByteBuf bytes) {
+        update(bytes == null ? -1 : bytes.readableBytes());
+        if (bytes != null) {
+            pageBytes += bytes.readableBytes();
+            sha.update(bytes.nioBuffer());
+        }
+    }
+
+    private long finish() {
+        return ByteBuffer.wrap(sha.digest()).getLong();
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+}
