@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.cli.ConsoleFixture.Visitor;
 import io.flotilla.client.admin.Traffic;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.console.http.HttpServer;
+import io.flotilla.console.Console;
 import io.flotilla.console.web.Links;
 import io.flotilla.testing.Await;
 import java.io.IOException;
@@ -174,7 +174,7 @@ class ConsoleHttpTest {
 
         assertThat(statusOf("GET /topics?q=%zz" + host)).isEqualTo("400");
         assertThat(statusOf("DELETE /topics" + host)).isEqualTo("405");
-        assertThat(statusOf("POST /topics" + host + "\r\nContent-Length: " + (HttpServer.MAX_BODY_BYTES + 1)))
+        assertThat(statusOf("POST /topics" + host + "\r\nContent-Length: " + (Console.HTTP.maxBodyBytes() + 1)))
                 .isEqualTo("413");
     }
 
@@ -182,7 +182,7 @@ class ConsoleHttpTest {
     void stalledConnectionsMakeWayForNewOnes() throws IOException {
         List<Socket> stalled = new ArrayList<>();
         try {
-            while (stalled.size() <= HttpServer.MAX_CONNECTIONS) {
+            while (stalled.size() <= Console.HTTP.maxConnections()) {
                 stalled.add(connect());
             }
 

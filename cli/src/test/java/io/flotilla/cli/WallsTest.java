@@ -63,8 +63,7 @@ class WallsTest {
     @ArchTest
     static final ArchRule nettyBeyondBuffersIsForTheNetworkAlone = noClasses()
             .that()
-            .resideOutsideOfPackages(
-                    "io.flotilla.broker.net..", "io.flotilla.broker.http..", "io.flotilla.console.http..")
+            .resideOutsideOfPackages("io.flotilla.broker.net..", "io.flotilla.broker.http..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -157,7 +156,7 @@ class WallsTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.flotilla.raft..", "io.flotilla.log..", "io.flotilla.broker..", "io.flotilla.cli..");
 
-    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate and the codes of ACLs. */
+    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate, the HTTP server and the codes of ACLs. */
     @ArchTest
     static final ArchRule theConsoleIsAClient = noClasses()
             .that()
@@ -165,7 +164,10 @@ class WallsTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.flotilla.broker..")
                     .and(not(resideInAnyPackage(
-                            "io.flotilla.broker.config..", "io.flotilla.broker.env", "io.flotilla.broker.net.tls")))
+                            "io.flotilla.broker.config..",
+                            "io.flotilla.broker.env",
+                            "io.flotilla.broker.net.tls",
+                            "io.flotilla.broker.http.server")))
                     .and(not(belongToAnyOf(Operation.class, ResourceType.class))));
 
     // Time, threads and chance come through the ports, so that a simulation decides them.

@@ -3,6 +3,9 @@ package io.flotilla.console;
 import io.flotilla.broker.config.listeners.ListenerConfig;
 import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.env.SystemClock;
+import io.flotilla.broker.http.server.HttpServer;
+import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.http.server.ServerOptions;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.client.connection.ClientProfile;
 import io.flotilla.client.connection.ClientSecurity;
@@ -12,7 +15,6 @@ import io.flotilla.console.access.AclPages;
 import io.flotilla.console.access.QuotaPages;
 import io.flotilla.console.access.UserPages;
 import io.flotilla.console.groups.GroupPages;
-import io.flotilla.console.http.HttpServer;
 import io.flotilla.console.mirrors.MirrorsPage;
 import io.flotilla.console.overview.OverviewPage;
 import io.flotilla.console.partition.PartitionPage;
@@ -29,6 +31,7 @@ import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /** A running web console. It reaches the cluster as any client does, but from the browser's address. Thread-safe. */
 public final class Console implements AutoCloseable {
+    public static final ServerOptions HTTP = new ServerOptions("console", 128, 256 << 10, 32, Response::text);
+
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
     private static final long CONNECT_TIMEOUT_MS = 5_000;
 
@@ -85,7 +90,8 @@ public final class Console implements AutoCloseable {
         InetSocketAddress address = bind.host().isEmpty()
                 ? new InetSocketAddress(bind.port())
                 : new InetSocketAddress(bind.host(), bind.port());
-        HttpServer server = new HttpServer(address, tls, new Site(settings.policy(), routes(), clients, bind.port()));
+        Site site = new Site(settings.policy(), routes(), clients, bind.port());
+        HttpServer server = new HttpServer(address, tls, HTTP, site.andThen(CompletableFuture::completedFuture));
         LOG.info(
                 "The console is at {}, {}, and uses listener {}",
                 settings.url(),

@@ -1,7 +1,7 @@
 package io.flotilla.console.access;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.admin.Quotas;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Refusal;

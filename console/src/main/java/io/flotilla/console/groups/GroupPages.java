@@ -1,10 +1,10 @@
 package io.flotilla.console.groups;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Groups.Listed;
 import io.flotilla.client.topics.Partial;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Refusal;

@@ -1,11 +1,11 @@
 package io.flotilla.console.groups;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Seek;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;

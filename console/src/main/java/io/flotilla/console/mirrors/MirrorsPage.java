@@ -1,11 +1,11 @@
 package io.flotilla.console.mirrors;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorState;
 import io.flotilla.client.mirror.MirrorStatus;
 import io.flotilla.client.mirror.Mirrors;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;

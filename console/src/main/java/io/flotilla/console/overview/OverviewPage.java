@@ -1,8 +1,8 @@
 package io.flotilla.console.overview;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.admin.ClusterInspector;
 import io.flotilla.client.admin.Traffic;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;

@@ -1,9 +1,9 @@
 package io.flotilla.console.partition;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.admin.ReplicaReports;
 import io.flotilla.client.explain.Explainer;
 import io.flotilla.client.explain.Explanation;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;

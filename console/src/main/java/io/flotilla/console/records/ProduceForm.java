@@ -2,10 +2,10 @@ package io.flotilla.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;

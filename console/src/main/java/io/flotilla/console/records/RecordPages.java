@@ -1,5 +1,6 @@
 package io.flotilla.console.records;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
 import io.flotilla.client.records.Found;
@@ -7,7 +8,6 @@ import io.flotilla.client.records.RecordBrowser;
 import io.flotilla.client.records.RecordBrowser.Page;
 import io.flotilla.client.records.RecordQuery;
 import io.flotilla.client.records.RecordQuery.Direction;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Positions;
 import io.flotilla.console.web.Refusal;

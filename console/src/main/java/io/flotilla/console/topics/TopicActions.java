@@ -1,12 +1,12 @@
 package io.flotilla.console.topics;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Position;
 import io.flotilla.client.TimeParser;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.admin.Trim;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Refusal;

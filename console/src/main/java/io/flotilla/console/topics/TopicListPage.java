@@ -1,8 +1,8 @@
 package io.flotilla.console.topics;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Refusal;

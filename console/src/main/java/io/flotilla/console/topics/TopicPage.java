@@ -1,5 +1,6 @@
 package io.flotilla.console.topics;
 
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.mirror.MirrorStage;
@@ -7,7 +8,6 @@ import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;

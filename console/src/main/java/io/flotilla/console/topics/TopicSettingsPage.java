@@ -2,10 +2,10 @@ package io.flotilla.console.topics;
 
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.console.http.Response;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Part;

@@ -1,7 +1,7 @@
 package io.flotilla.console.web;
 
-import io.flotilla.console.http.Request;
-import io.flotilla.console.http.Response;
+import io.flotilla.broker.http.server.Request;
+import io.flotilla.broker.http.server.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

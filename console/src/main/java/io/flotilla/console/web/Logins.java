@@ -1,9 +1,9 @@
 package io.flotilla.console.web;
 
+import io.flotilla.broker.http.server.Request;
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.ClientSecurity;
-import io.flotilla.console.http.Request;
-import io.flotilla.console.http.Response;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;

@@ -1,10 +1,9 @@
 package io.flotilla.console.web;
 
+import io.flotilla.broker.http.server.HostNames;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Who may use the console, and for what.
@@ -15,15 +14,11 @@ import java.util.regex.Pattern;
  */
 public record Policy(
         Set<String> hostNames, List<String> mechanisms, Duration sessionLifetime, boolean https, boolean readOnly) {
-    private static final Pattern IP_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
-
     boolean needsLogin() {
         return !mechanisms.isEmpty();
     }
 
-    /** Stops DNS rebinding, by which another site's name comes to point at this console. That attack needs a name. */
     boolean allowsHost(String header) {
-        String host = header.toLowerCase(Locale.ROOT).replaceFirst(":\\d{1,5}$", "");
-        return hostNames.contains(host) || IP_ADDRESS.matcher(host).matches();
+        return HostNames.allows(hostNames, header);
     }
 }

@@ -1,6 +1,6 @@
 package io.flotilla.console.web;
 
-import io.flotilla.console.http.Response;
+import io.flotilla.broker.http.server.Response;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

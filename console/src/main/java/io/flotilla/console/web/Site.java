@@ -1,8 +1,8 @@
 package io.flotilla.console.web;
 
+import io.flotilla.broker.http.server.Request;
+import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.ClientException;
-import io.flotilla.console.http.Request;
-import io.flotilla.console.http.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

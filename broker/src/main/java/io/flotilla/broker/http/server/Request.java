@@ -1,16 +1,25 @@
-package io.flotilla.console.http;
+package io.flotilla.broker.http.server;
 
+import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP request that has arrived whole. Immutable.
  *
  * @param target the path and query, still percent-encoded
  * @param headers by name in lower case
- * @param remoteHost the address of the browser, without its port
+ * @param remoteHost the address of the client, without its port
+ * @param certificate what the client presented in the TLS handshake, if anything
  */
-public record Request(String method, String target, Map<String, String> headers, String body, String remoteHost) {
+public record Request(
+        String method,
+        String target,
+        Map<String, String> headers,
+        String body,
+        String remoteHost,
+        @Nullable X509Certificate certificate) {
     /** Returns a header by its name in lower case; empty if it is missing. */
     public String header(String name) {
         return headers.getOrDefault(name, "");

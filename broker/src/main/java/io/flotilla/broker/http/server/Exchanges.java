@@ -1,4 +1,4 @@
-package io.flotilla.console.http;
+package io.flotilla.broker.http.server;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -10,15 +10,19 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
 
-    /** How long a browser may take to read a response and send its next request, and a worker to answer it. */
+    /** How long a client may take to read a response and send its next request, and a worker to answer it. */
     private static final long TIMEOUT_SECONDS = 60;
 
     private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
@@ -37,11 +41,18 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final SocketChannel channel;
     private final Connections connections;
     private final Executor workers;
-    private final Function<Request, Response> handler;
+    private final Function<Request, CompletableFuture<Response>> handler;
+    private final ServerOptions options;
     private @Nullable Future<?> timeout;
     private boolean answering;
 
-    Exchanges(SocketChannel channel, Connections connections, Executor workers, Function<Request, Response> handler) {
+    Exchanges(
+            SocketChannel channel,
+            ServerOptions options,
+            Connections connections,
+            Executor workers,
+            Function<Request, CompletableFuture<Response>> handler) {
+        this.options = options;
         this.channel = channel;
         this.connections = connections;
         this.workers = workers;
@@ -66,7 +77,7 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.debug("Closing the console connection with {}", channel.remoteAddress(), cause);
+        LOG.debug("Closing the {} connection with {}", options.name(), channel.remoteAddress(), cause);
         channel.close();
     }
 
@@ -80,7 +91,7 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
         connections.update(channel, 0);
         restartTimeout();
         if (!message.decoderResult().isSuccess() || !message.uri().startsWith("/")) {
-            send(Response.text(400, "The request is malformed or too large."), false);
+            send(options.refusal(400, "The request is malformed or too large."), false);
             return;
         }
         Request request = request(message);
@@ -88,7 +99,7 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
         try {
             workers.execute(() -> answer(request, keepAlive));
         } catch (RejectedExecutionException e) {
-            send(Response.text(503, "The console is busy. Try again in a moment."), false);
+            send(options.refusal(503, "The " + options.name() + " is busy. Try again in a moment."), false);
         }
     }
 
@@ -102,29 +113,41 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
                 message.uri(),
                 headers,
                 message.content().toString(StandardCharsets.UTF_8),
-                channel.remoteAddress().getAddress().getHostAddress());
+                channel.remoteAddress().getAddress().getHostAddress(),
+                certificate());
+    }
+
+    private @Nullable X509Certificate certificate() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        try {
+            return tls == null
+                    ? null
+                    : (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+        } catch (SSLPeerUnverifiedException e) {
+            return null;
+        }
     }
 
     /** Runs on a worker. */
     private void answer(Request request, boolean keepAlive) {
         if (channel.isActive()) {
-            Response response = handle(request);
-            if (!channel.eventLoop().isShuttingDown()) {
-                channel.eventLoop().execute(() -> send(response, keepAlive));
-            }
+            CompletableFuture.completedFuture(request)
+                    .thenCompose(handler)
+                    .exceptionally(this::failed)
+                    .thenAccept(response -> {
+                        if (!channel.eventLoop().isShuttingDown()) {
+                            channel.eventLoop().execute(() -> send(response, keepAlive));
+                        }
+                    });
         }
     }
 
-    private Response handle(Request request) {
-        try {
-            return handler.apply(request);
-        } catch (RuntimeException e) {
-            LOG.error("The console failed to answer a request", e);
-            return Response.text(500, "The console failed to build this page. The broker's log has the details.");
-        }
+    private Response failed(Throwable cause) {
+        LOG.error("The {} failed to answer a request", options.name(), cause);
+        return options.refusal(500, "The " + options.name() + " failed to answer. The broker's log has the details.");
     }
 
-    private void send(Response response, boolean keepAlive) {
+    static FullHttpResponse message(Response response, boolean keepAlive) {
         FullHttpResponse message = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()),
@@ -138,9 +161,13 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
                 .setInt("content-length", response.body().length);
         response.headers().forEach(message.headers()::set);
         HttpUtil.setKeepAlive(message, keepAlive);
+        return message;
+    }
+
+    private void send(Response response, boolean keepAlive) {
         connections.update(channel, response.body().length);
         restartTimeout();
-        channel.writeAndFlush(message).addListener(written -> {
+        channel.writeAndFlush(message(response, keepAlive)).addListener(written -> {
             answering = false;
             connections.update(channel, 0);
             if (!keepAlive) {

@@ -1,4 +1,4 @@
-package io.flotilla.console.http;
+package io.flotilla.broker.http.server;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -25,7 +25,7 @@ public final class Response {
         return of(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Sends the browser to a path of the console. */
+    /** Sends the browser to another path. */
     public static Response redirect(String location) {
         return text(303, "").with("location", location);
     }

@@ -1,4 +1,4 @@
-package io.flotilla.console.http;
+package io.flotilla.broker.http.server;
 
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -13,44 +13,35 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1.1 server. One thread does all I/O and never waits for a browser; a few workers, which end when idle, build the responses.
+ * An HTTP/1.1 server. One thread does all I/O and never waits for a client; a few workers, which end when idle, build the responses.
  * Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a connection to close
 public final class HttpServer implements AutoCloseable {
-    public static final int MAX_CONNECTIONS = 128;
-    public static final int MAX_BODY_BYTES = 256 << 10;
 
     private static final int MAX_LINE_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 32 << 10;
     private static final int WORKERS = 4;
-    private static final int MAX_WAITING_REQUESTS = 32;
     private static final long WORKER_IDLE_SECONDS = 30;
     private static final long SHUTDOWN_SECONDS = 5;
 
-    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("flotilla-console-io", true), NioIoHandler.newFactory());
-    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
-            WORKERS,
-            WORKERS,
-            WORKER_IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
-            new DefaultThreadFactory("flotilla-console", true));
-    private final Connections connections = new Connections();
-    private final Function<Request, Response> handler;
+    private final EventLoopGroup thread;
+    private final ThreadPoolExecutor workers;
+    private final Connections connections;
+    private final Function<Request, CompletableFuture<Response>> handler;
+    private final ServerOptions options;
     private final @Nullable ListenerTls tls;
     private final Channel listener;
 
@@ -58,13 +49,29 @@ public final class HttpServer implements AutoCloseable {
      * Starts serving.
      *
      * @param tls null for plain HTTP
-     * @param handler runs on the workers and may block
+     * @param handler runs on the workers and may block; its future may complete on any thread
      * @throws IOException when the address cannot be bound
      */
-    public HttpServer(InetSocketAddress address, @Nullable ListenerTls tls, Function<Request, Response> handler)
+    public HttpServer(
+            InetSocketAddress address,
+            @Nullable ListenerTls tls,
+            ServerOptions options,
+            Function<Request, CompletableFuture<Response>> handler)
             throws IOException {
         this.handler = handler;
         this.tls = tls;
+        this.options = options;
+        this.connections = new Connections(options);
+        String name = "flotilla-" + options.name();
+        this.thread = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
+        this.workers = new ThreadPoolExecutor(
+                WORKERS,
+                WORKERS,
+                WORKER_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(options.maxWaitingRequests()),
+                new DefaultThreadFactory(name, true));
         workers.allowCoreThreadTimeOut(true);
         ChannelFuture bound = new ServerBootstrap()
                 .group(thread)
@@ -104,7 +111,7 @@ public final class HttpServer implements AutoCloseable {
     private void accept(SocketChannel channel) {
         connections.add(channel);
         if (tls != null) {
-            // This thread serves only the console, so it may read two small files.
+            // This thread serves only this server, so it may read two small files.
             tls.reload();
             channel.pipeline().addLast(tls.engines().accept(channel.alloc()));
         }
@@ -113,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
                         new HttpServerCodec(new HttpDecoderConfig()
                                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                                 .setMaxHeaderSize(MAX_HEADER_BYTES)),
-                        new HttpObjectAggregator(MAX_BODY_BYTES),
-                        new Exchanges(channel, connections, workers, handler));
+                        new Bodies(options, connections),
+                        new Exchanges(channel, options, connections, workers, handler));
     }
 }
