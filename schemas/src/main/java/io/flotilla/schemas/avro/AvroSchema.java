@@ -1,0 +1,167 @@
+package io.flotilla.schemas.avro;
+
+import io.flotilla.schemas.model.Incompatibility;
+import io.flotilla.schemas.model.InvalidDataException;
+import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.schemas.model.SchemaSource;
+import io.flotilla.schemas.model.SchemaType;
+import io.flotilla.schemas.text.JsonText;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
+import org.jspecify.annotations.Nullable;
+
+/** An Avro schema. Avro's library parses and prints it; payloads never reach the library, which trusts their lengths. */
+public final class AvroSchema implements io.flotilla.schemas.model.Schema {
+    private final Schema root;
+    private final String text;
+    private final String normalizedText;
+    private final SchemaLimits limits;
+
+    private AvroSchema(Schema root, String text, SchemaLimits limits) throws InvalidSchemaException {
+        this.root = root;
+        this.text = text;
+        this.normalizedText =
+                AvroNormalizer.normalize(JsonText.readSchema(text, limits)).toString();
+        this.limits = limits;
+    }
+
+    /**
+     * Parses a source whose size and references the caller has checked.
+     *
+     * @param strict whether to refuse invalid defaults and names
+     */
+    @SuppressWarnings("deprecation") // No other method prints referenced types by name.
+    public static AvroSchema parse(SchemaSource source, SchemaLimits limits, boolean strict)
+            throws InvalidSchemaException {
+        Schema.Parser parser = new Schema.Parser(strict ? NameValidator.UTF_VALIDATOR : NameValidator.NO_VALIDATION)
+                .setValidateDefaults(false);
+        try {
+            parseReferences(
+                    source, parser, limits, Collections.newSetFromMap(new IdentityHashMap<>()), new HashSet<>());
+            List<Schema> referenced = new ArrayList<>(parser.getTypes().values());
+            JsonText.readSchema(source.text(), limits);
+            Schema root = parser.parse(source.text());
+            Set<String> visited = new HashSet<>();
+            referenced.forEach(type -> visited.add(type.getFullName()));
+            check(root, 0, visited, limits, strict ? AvroEncoder.forDefaults(limits) : null);
+            return new AvroSchema(root, root.toString(referenced, false), limits);
+        } catch (RuntimeException e) {
+            // The library reports mistakes with several kinds of exception, NullPointerException among them.
+            throw new InvalidSchemaException(
+                    "Invalid Avro schema: " + JsonText.excerpt(String.valueOf(e.getMessage())));
+        } catch (StackOverflowError e) {
+            // The library follows names recursively, and a flat text can chain thousands of them.
+            throw tooDeep(limits);
+        }
+    }
+
+    private static void parseReferences(
+            SchemaSource source, Schema.Parser parser, SchemaLimits limits, Set<SchemaSource> seen, Set<String> texts)
+            throws InvalidSchemaException {
+        for (SchemaSource.Reference reference : source.references()) {
+            SchemaSource target = reference.source();
+            if (seen.add(target)) {
+                parseReferences(target, parser, limits, seen, texts);
+                if (texts.add(target.text())) {
+                    JsonText.readSchema(target.text(), limits);
+                    parser.parse(target.text());
+                }
+            }
+        }
+    }
+
+    /** Checks the depth at which the types will be printed, and the defaults if there is an encoder for them. */
+    private static void check(
+            Schema type, int depth, Set<String> visited, SchemaLimits limits, @Nullable AvroEncoder defaults)
+            throws InvalidSchemaException {
+        if (depth > limits.maxDepth()) {
+            throw tooDeep(limits);
+        }
+        switch (type.getType()) {
+            case ARRAY -> check(type.getElementType(), depth + 1, visited, limits, defaults);
+            case MAP -> check(type.getValueType(), depth + 1, visited, limits, defaults);
+            case UNION -> {
+                for (Schema branch : type.getTypes()) {
+                    check(branch, depth + 1, visited, limits, defaults);
+                }
+            }
+            case RECORD -> {
+                if (visited.add(type.getFullName())) {
+                    for (Schema.Field field : type.getFields()) {
+                        check(field.schema(), depth + 1, visited, limits, defaults);
+                        if (defaults != null && field.hasDefaultValue()) {
+                            checkDefault(type, field, defaults);
+                        }
+                    }
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private static void checkDefault(Schema record, Schema.Field field, AvroEncoder defaults)
+            throws InvalidSchemaException {
+        try {
+            defaults.checkDefault(field);
+        } catch (InvalidDataException e) {
+            throw new InvalidSchemaException("Invalid default for field " + field.name() + " of " + record.getFullName()
+                    + ": " + e.getMessage());
+        }
+    }
+
+    private static InvalidSchemaException tooDeep(SchemaLimits limits) {
+        return new InvalidSchemaException(
+                "The schema's types are nested too deeply; the depth limit is " + limits.maxDepth());
+    }
+
+    @Override
+    public SchemaType type() {
+        return SchemaType.AVRO;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    @Override
+    public String normalizedText() {
+        return normalizedText;
+    }
+
+    @Override
+    public @Nullable String name() {
+        return AvroCompatibility.isNamed(root) ? root.getFullName() : null;
+    }
+
+    @Override
+    public List<Incompatibility> problemsReading(io.flotilla.schemas.model.Schema writer) {
+        return AvroCompatibility.problems(root, ((AvroSchema) writer).root);
+    }
+
+    @Override
+    public String decode(ByteBuffer payload) throws InvalidDataException {
+        StringBuilder json = new StringBuilder();
+        new AvroDecoder(payload, limits, json).read(root);
+        return json.toString();
+    }
+
+    @Override
+    public void validate(ByteBuffer payload) throws InvalidDataException {
+        new AvroDecoder(payload, limits, null).read(root);
+    }
+
+    @Override
+    public byte[] encode(String json, @Nullable String message) throws InvalidDataException {
+        // A union's wrapper can double the depth.
+        return AvroEncoder.encode(root, JsonText.readData(json, 2 * limits.maxDepth() + 1), json.length(), limits);
+    }
+}
