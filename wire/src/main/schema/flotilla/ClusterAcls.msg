@@ -8,3 +8,4 @@ data ClusterAclRecord versions 0 flexible 0+
   host            string
   operation       int8
   permissionType  int8
+  mirrorLink      string? = null tag 0   # the link that copied it, and may remove it. Since format version 4

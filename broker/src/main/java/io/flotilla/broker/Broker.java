@@ -24,6 +24,7 @@ import io.flotilla.broker.features.LogDirComponent;
 import io.flotilla.broker.features.MaintenanceComponent;
 import io.flotilla.broker.features.MetricsComponent;
 import io.flotilla.broker.features.MirrorComponent;
+import io.flotilla.broker.features.MirrorLinkComponent;
 import io.flotilla.broker.features.MirrorVerifyComponent;
 import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.features.QuotaComponent;
@@ -139,7 +140,9 @@ public final class Broker {
         TierComponent tier = new TierComponent(parts, controller.leader());
         all.add(tier);
         all.add(new RestoreComponent(parts, controller.leader(), groups.coordinators(), tier.services()));
-        MirrorComponent mirrors = new MirrorComponent(parts, link -> null);
+        MirrorLinkComponent links = new MirrorLinkComponent(parts, controller.leader(), groups.coordinators());
+        all.add(links);
+        MirrorComponent mirrors = new MirrorComponent(parts, links.reports());
         all.add(mirrors);
         all.add(new MirrorVerifyComponent(parts));
         all.add(new MetricsComponent(parts, groups, shareState.offsets(), mirrors.series()));

@@ -21,6 +21,7 @@ import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
@@ -668,6 +669,11 @@ final class RequiredRights {
                         "DescribeRemote",
                         (topic, version) -> DescribeRemoteRequest.builder().build(),
                         cluster(DESCRIBE)),
+                row(
+                        "AlterMirror",
+                        (topic, version) ->
+                                AlterMirrorRequest.builder().dryRun(true).build(),
+                        cluster(ALTER)),
                 row(
                         "DescribeMirrors",
                         (topic, version) -> DescribeMirrorsRequest.builder().build(),

@@ -88,7 +88,8 @@ public final class AclChanges {
         if (hostProblem != null) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, hostProblem);
         }
-        if (!state.acls.all().contains(acl)) {
+        // Creating an ACL that a mirror link copied makes it the operator's.
+        if (!state.acls.all().contains(acl) || state.mirroredAcls.containsKey(acl)) {
             changed.add(acl);
         }
     }

@@ -205,6 +205,16 @@ public final class ClusterController implements StateMachine {
         return new BalanceChanges(state, liveness);
     }
 
+    /** The commands of an operator's AlterMirror, for one request. */
+    public MirrorLinkChanges mirrorLinks() {
+        return new MirrorLinkChanges(state);
+    }
+
+    /** The commands with which mirror links follow their sources, for one command. */
+    public MirrorUpdates mirrorUpdates() {
+        return new MirrorUpdates(state, config, defaults(), layers(), liveness, random);
+    }
+
     /** The commands that change ACLs, for one request. */
     public AclChanges acls() {
         return new AclChanges(state);

@@ -4,6 +4,8 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.Liveness;
@@ -51,6 +53,13 @@ final class PartitionCreation {
             TopicInfo existing = state.topicsByName.get(topic.name());
             if (existing == null) {
                 throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + topic.name() + "' does not exist");
+            }
+            MirrorTopic mirror = state.mirrors.topic(existing.id());
+            if (mirror != null && mirror.stage() != MirrorStage.PROMOTED) {
+                throw new Refusal(
+                        ErrorCode.POLICY_VIOLATION,
+                        "Topic '%s' is a mirror of link %s; add the partitions at the source, or promote the topic first"
+                                .formatted(topic.name(), mirror.link()));
             }
             List<List<Integer>> added = plan(existing, topic);
             Refusal.unlessWithin(quota, added.size());

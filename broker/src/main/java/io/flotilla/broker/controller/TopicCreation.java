@@ -83,9 +83,14 @@ final class TopicCreation {
     /** Creates a topic with the id of a restore. The restore's record comes first, so no image has the topic without it. */
     Outcome<CreateTopicsResponse.Topic> restore(
             CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
-        records.add(RecordType.encode(restore));
-        CreateTopicsResponse.Topic result =
-                createOrRefuse(topic, restore::topicId, validateOnly, MutationQuota.unlimited());
+        return createAfter(restore, restore.topicId(), topic, validateOnly);
+    }
+
+    /** Creates a topic in one batch behind a record about its id. */
+    Outcome<CreateTopicsResponse.Topic> createAfter(
+            Message first, UUID id, CreateTopicsRequest.Topic topic, boolean validateOnly) {
+        records.add(RecordType.encode(first));
+        CreateTopicsResponse.Topic result = createOrRefuse(topic, () -> id, validateOnly, MutationQuota.unlimited());
         return validateOnly || result.errorCode() != ErrorCode.NONE.code()
                 ? Outcome.read(result)
                 : new Outcome<>(records, result);
@@ -202,7 +207,7 @@ final class TopicCreation {
                 records.add(RecordType.encode(new ClusterConfigRecord(ConfigResource.TOPIC, name, key, value))));
     }
 
-    private UUID newId() {
+    UUID newId() {
         UUID id = Identifiers.random(random);
         while (state.topicsById.containsKey(id)) {
             id = Identifiers.random(random);

@@ -38,7 +38,7 @@ final class TopicDefaults {
      * Brokers that are registered, and those that vote on the metadata, which will be: a group that comes when they all start need
      * not have its partitions moved at once.
      */
-    private int expectedBrokers() {
+    int expectedBrokers() {
         Set<Integer> brokers = new HashSet<>(state.metadataVoters);
         brokers.addAll(state.brokers.keySet());
         brokers.removeIf(state.balance::isLeaving);

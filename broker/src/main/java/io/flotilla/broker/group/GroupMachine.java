@@ -29,6 +29,7 @@ import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.OffsetCommitKey;
 import io.flotilla.wire.record.Record;
@@ -66,6 +67,7 @@ public final class GroupMachine implements CoordinatorMachine {
     private final Joins joins;
     private final Membership membership;
     private final Offsets offsets;
+    private final CopiedOffsets copied;
     private final Retention retention;
     private boolean loading = true;
 
@@ -83,7 +85,8 @@ public final class GroupMachine implements CoordinatorMachine {
         this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes);
         this.joins = new Joins(groups, settings, clock, random, rebalances);
         this.membership = new Membership(groups, rebalances);
-        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending);
+        this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());
+        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied);
         this.retention = new Retention(groups, ids, offsets, settings, timers, maxBatchBytes);
         GroupContext context = new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids);
         plugins.types().forEach(type -> ids.add(type.apply(context)));
@@ -141,6 +144,11 @@ public final class GroupMachine implements CoordinatorMachine {
     /** One error code for each offset, in order. */
     public Outcome<List<ErrorCode>> commit(CommitCommand command) {
         return offsets.commit(command, false);
+    }
+
+    /** Stores the offsets that a mirror link read at its source; answers NON_EMPTY_GROUP if this cluster uses the group itself. */
+    public Outcome<ErrorCode> copyOffsets(CopyGroupOffsetsRequest.Group source) {
+        return copied.copy(source);
     }
 
     /** Like {@link #commit}, to be submitted as a transactional write: the offsets stay pending until its marker. */

@@ -34,6 +34,7 @@ final class Offsets {
     private final Clock clock;
     private final Rebalances rebalances;
     private final PendingOffsets pending;
+    private final CopiedOffsets copied;
 
     Offsets(
             Map<String, Group> groups,
@@ -41,13 +42,15 @@ final class Offsets {
             GroupSettings settings,
             Clock clock,
             Rebalances rebalances,
-            PendingOffsets pending) {
+            PendingOffsets pending,
+            CopiedOffsets copied) {
         this.groups = groups;
         this.ids = ids;
         this.settings = settings;
         this.clock = clock;
         this.rebalances = rebalances;
         this.pending = pending;
+        this.copied = copied;
     }
 
     /** One error code for each offset, in order. */
@@ -265,7 +268,9 @@ final class Offsets {
         group.offsets.topics().forEach((topic, partitions) -> {
             if (!subscribed.contains(topic)) {
                 partitions.forEach((partition, offset) -> {
-                    if (isExpired(offset, emptySince) && !pending.contains(group.id, topic, partition)) {
+                    if (isExpired(offset, emptySince)
+                            && !copied.isKept(offset)
+                            && !pending.contains(group.id, topic, partition)) {
                         records.add(GroupRecords.offsetTombstone(group.id, topic, partition));
                     }
                 });

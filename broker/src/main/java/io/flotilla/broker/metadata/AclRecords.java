@@ -1,9 +1,9 @@
 package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.security.acl.Acl;
-import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterAclRecord;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Converts ACLs to metadata records and back. */
 @NullMarked
@@ -12,6 +12,15 @@ public final class AclRecords {
 
     /** Returns the record that adds or removes an ACL. */
     public static ClusterAclRecord of(Acl acl, boolean removed) {
+        return of(acl, removed, null);
+    }
+
+    /** Returns the record that adds an ACL for a mirror link, or for the operator if that is null. */
+    public static ClusterAclRecord added(Acl acl, @Nullable String mirrorLink) {
+        return of(acl, false, mirrorLink);
+    }
+
+    private static ClusterAclRecord of(Acl acl, boolean removed, @Nullable String mirrorLink) {
         return new ClusterAclRecord(
                 removed,
                 acl.pattern().type().code(),
@@ -20,11 +29,12 @@ public final class AclRecords {
                 acl.principal().toString(),
                 acl.host(),
                 acl.operation().code(),
-                acl.permissionType());
+                acl.permissionType(),
+                mirrorLink);
     }
 
-    static Acls apply(Acls acls, ClusterAclRecord record) {
-        Acl acl = Acl.of(
+    static Acl aclOf(ClusterAclRecord record) {
+        return Acl.of(
                 record.resourceType(),
                 record.resourceName(),
                 record.patternType(),
@@ -32,6 +42,5 @@ public final class AclRecords {
                 record.host(),
                 record.operation(),
                 record.permissionType());
-        return record.removed() ? acls.minus(acl) : acls.plus(acl);
     }
 }

@@ -72,7 +72,7 @@ final class MetadataSnapshot {
         }
         add(new ClusterVotersRecord(state.metadataVoters));
         add(new ClusterProducerIdsRecord(state.nextProducerId));
-        state.acls.all().forEach(acl -> add(AclRecords.of(acl, false)));
+        state.acls.all().forEach(acl -> add(AclRecords.added(acl, state.mirroredAcls.get(acl))));
         state.brokers.values().forEach(this::addBroker);
         // After the brokers: it replaces the directories that their records imply.
         state.disks.forEach((broker, disks) -> add(StateRecords.of(broker, disks)));

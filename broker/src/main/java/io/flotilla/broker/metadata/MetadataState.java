@@ -1,6 +1,7 @@
 package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.quota.QuotaTable;
+import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
@@ -89,6 +90,9 @@ public final class MetadataState {
     /** Since format version 4. */
     public Mirrors mirrors = Mirrors.NONE;
 
+    /** The ACLs that existing mirror links copied, each with its link. Since format version 4. */
+    public TreePMap<Acl, String> mirroredAcls = TreePMap.empty();
+
     public QuotaTable quotas = QuotaTable.EMPTY;
 
     public ScramUsers scramUsers = ScramUsers.NONE;
@@ -133,7 +137,7 @@ public final class MetadataState {
         } else if (message instanceof ClusterBrokerRemovalRecord removal) {
             unregister(removal.brokerId());
         } else if (message instanceof ClusterAclRecord acl) {
-            acls = AclRecords.apply(acls, acl);
+            apply(acl);
         } else if (message instanceof ClusterProducerIdsRecord ids) {
             nextProducerId = ids.nextProducerId();
         } else if (message instanceof ClusterQuotaRecord quota) {
@@ -170,10 +174,25 @@ public final class MetadataState {
             mirrors = mirrors.with(MirrorLink.of(link));
         } else if (message instanceof ClusterMirrorLinkRemovalRecord removal) {
             mirrors = mirrors.withoutLink(removal.name());
+            mirroredAcls = mirroredAcls.minusAll(aclsOf(removal.name()));
         } else if (message instanceof ClusterMirrorTopicRecord topic) {
             mirrors = mirrors.with(MirrorTopic.of(topic));
         }
         offset = record.offset();
+    }
+
+    /** The ACLs that a mirror link copied, in order. */
+    public List<Acl> aclsOf(String link) {
+        return mirroredAcls.keySet().stream()
+                .filter(acl -> link.equals(mirroredAcls.get(acl)))
+                .toList();
+    }
+
+    private void apply(ClusterAclRecord record) {
+        Acl acl = AclRecords.aclOf(record);
+        acls = record.removed() ? acls.minus(acl) : acls.plus(acl);
+        mirroredAcls =
+                record.mirrorLink() == null ? mirroredAcls.minus(acl) : mirroredAcls.plus(acl, record.mirrorLink());
     }
 
     private void register(ClusterBrokerRecord record, long at) {

@@ -28,7 +28,7 @@ class AclChangesTest {
     void aHostThatCannotMatchIsRefusedButAStoredOneLoadsAndCanBeDeleted(String host) {
         Controllers controller = Controllers.withBrokers(1);
         var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 4)).toRecord();
-        var stored = new ClusterAclRecord(false, TOPIC, "old", LITERAL, "User:bob", host, READ, DENY);
+        var stored = new ClusterAclRecord(false, TOPIC, "old", LITERAL, "User:bob", host, READ, DENY, null);
         controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels), RecordType.encode(stored)), 0));
         var create = new CreateAclsRequest(List.of(creation(host), creation("::1")));
 

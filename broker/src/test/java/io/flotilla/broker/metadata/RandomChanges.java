@@ -123,7 +123,9 @@ final class RandomChanges {
                 "*",
                 Operation.READ,
                 random.nextBoolean());
-        return AclRecords.of(acl, random.nextInt(3) == 0);
+        return random.nextInt(3) == 0
+                ? AclRecords.added(acl, "link-" + random.nextInt(2))
+                : AclRecords.of(acl, random.nextInt(3) == 0);
     }
 
     private Message userChange() {

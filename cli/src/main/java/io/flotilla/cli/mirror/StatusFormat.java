@@ -64,7 +64,9 @@ record StatusFormat(PrintWriter out, long nowMs) {
                         .formatted(Amounts.count(topic.skippedOffsets(), "offset"), topic.name()))
                 .toList());
         limited(link.notices().stream()
-                .map(notice -> "Not copied: %s %s: %s".formatted(notice.kind(), notice.name(), notice.reason()))
+                .map(notice -> notice.kind().equals("promotion")
+                        ? "Promotion of %s: %s".formatted(notice.name(), notice.reason())
+                        : "Not copied: %s %s: %s".formatted(notice.kind(), notice.name(), notice.reason()))
                 .toList());
     }
 

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
+import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -204,7 +205,8 @@ public enum ApiKey {
     DESCRIBE_REMOTE(DescribeRemoteRequest.API),
     ALTER_MIRROR(AlterMirrorRequest.API),
     DESCRIBE_MIRRORS(DescribeMirrorsRequest.API),
-    DIGEST_MIRROR(DigestMirrorRequest.API);
+    DIGEST_MIRROR(DigestMirrorRequest.API),
+    COPY_GROUP_OFFSETS(CopyGroupOffsetsRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

@@ -129,7 +129,7 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
                     .keySet()
                     .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
             config.explicit().keySet().stream()
-                    .filter(name -> name.startsWith("listener.name."))
+                    .filter(name -> name.startsWith("listener.name.") || name.startsWith("mirror.link."))
                     .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
             properties.forEach((name, property) -> {
                 if (wanted.test(name)) {

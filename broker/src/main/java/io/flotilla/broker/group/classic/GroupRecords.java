@@ -79,6 +79,7 @@ public final class GroupRecords {
                 .commitTimestamp(offset.commitTimestamp())
                 .expireTimestamp(offset.expireTimestamp())
                 .topicId(offset.topicId())
+                .copied(offset.copied())
                 .build();
         return new MachineRecord(offsetKey(groupId, topic, partition), encode(version, value, version));
     }
@@ -96,7 +97,8 @@ public final class GroupRecords {
                 value.metadata(),
                 value.commitTimestamp(),
                 value.expireTimestamp(),
-                value.topicId());
+                value.topicId(),
+                value.copied());
     }
 
     /** The group in a record's value, as it is after a change of leader: stable if it has members. */

@@ -10,9 +10,22 @@ import java.util.UUID;
  * @param commitTimestamp milliseconds since the epoch
  * @param expireTimestamp when the client wants it forgotten, -1 for the broker's retention
  * @param topicId {@link TopicPartition#NO_TOPIC_ID} when it was written without one
+ * @param copied whether a mirror link wrote it, and no client of this cluster
  */
 public record CommittedOffset(
-        long offset, int leaderEpoch, String metadata, long commitTimestamp, long expireTimestamp, UUID topicId) {
+        long offset,
+        int leaderEpoch,
+        String metadata,
+        long commitTimestamp,
+        long expireTimestamp,
+        UUID topicId,
+        boolean copied) {
+    /** An offset that a client committed. */
+    public CommittedOffset(
+            long offset, int leaderEpoch, String metadata, long commitTimestamp, long expireTimestamp, UUID topicId) {
+        this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, false);
+    }
+
     /** Stands for "no time of its own". */
     public static final long NO_EXPIRY = -1;
 

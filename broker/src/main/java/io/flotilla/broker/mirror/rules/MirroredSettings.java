@@ -7,6 +7,7 @@ import io.flotilla.wire.message.DescribeConfigsResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,6 +41,10 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
     private static final Set<String> DURABILITY =
             Set.of("min.insync.replicas", "write.caching", "flush.messages", "flush.ms", "follower.read");
 
+    /** Copied if the source's topic sets them, and otherwise left to the operator, who may need small segments for tiering. */
+    private static final Set<String> LAYOUT =
+            Set.of("segment.bytes", "segment.ms", "segment.jitter.ms", "index.interval.bytes", "file.delete.delay.ms");
+
     /** A setting that is not copied. The reason and the advice are clauses without a full stop. */
     public record Skipped(String name, String value, String reason, String advice) {}
 
@@ -58,10 +63,23 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
                 List.copyOf(settings.refused));
     }
 
-    /** Whether a link sets and removes this setting on its mirrors. The operator owns all others. */
-    public static boolean isFollowed(String name) {
+    /** Returns what to set on a mirror that has these settings now: the copied values, and those that the operator owns. */
+    public SortedMap<String, String> appliedTo(Map<String, String> current) {
+        SortedMap<String, String> wanted = new TreeMap<>(current);
+        wanted.keySet()
+                .removeIf(name -> isFollowed(name)
+                        && refused.stream().noneMatch(setting -> setting.name().equals(name)));
+        wanted.putAll(copied);
+        return wanted;
+    }
+
+    private static boolean isFollowed(String name) {
         TopicProperty<?> property = TopicProperties.find(name);
-        return property != null && property.inEffect() && !TIERING.contains(name) && !DURABILITY.contains(name);
+        return property != null
+                && property.inEffect()
+                && !TIERING.contains(name)
+                && !DURABILITY.contains(name)
+                && !LAYOUT.contains(name);
     }
 
     private void judge(String name, String value) {

@@ -1,0 +1,244 @@
+package io.flotilla.broker.controller;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.AclRecords;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.MirrorLink;
+import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.Liveness;
+import io.flotilla.broker.mirror.rules.MirroredAcls;
+import io.flotilla.broker.mirror.rules.MirroredSettings;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.ResourcePattern;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.AlterConfigsResponse;
+import io.flotilla.wire.message.ClusterAclRecord;
+import io.flotilla.wire.message.ClusterPartitionsRecord;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Applies what a mirror link has read at its source. The link read it without a lock, so each command checks again that the operator
+ * still wants it. Made for one command.
+ */
+@NullMarked
+public final class MirrorUpdates {
+    /** Keeps a batch small; the link's next round does the rest. */
+    private static final int MAX_ACL_CHANGES = 2_000;
+
+    private final MetadataState state;
+    private final BrokerConfig config;
+    private final TopicDefaults defaults;
+    private final ConfigLayers layers;
+    private final Liveness liveness;
+    private final RandomGenerator random;
+
+    /**
+     * A topic as its source describes it.
+     *
+     * @param id zero if the source has no topic ids
+     */
+    public record SourceTopic(String name, UUID id, int partitions, int replicationFactor) {}
+
+    MirrorUpdates(
+            MetadataState state,
+            BrokerConfig config,
+            TopicDefaults defaults,
+            ConfigLayers layers,
+            Liveness liveness,
+            RandomGenerator random) {
+        this.state = state;
+        this.config = config;
+        this.defaults = defaults;
+        this.layers = layers;
+        this.liveness = liveness;
+        this.random = random;
+    }
+
+    /** Creates a mirror, unless a topic has the name. Answers why it did not, if the operator should know. */
+    public Outcome<Optional<String>> create(MirrorLink link, SourceTopic source, MirroredSettings settings) {
+        if (!isRunning(link) || link.retiredTopics().contains(source.name())) {
+            return Outcome.read(Optional.empty());
+        }
+        TopicCreation creation = new TopicCreation(state, config, defaults, layers, liveness, random);
+        UUID id = creation.newId();
+        MirrorTopic mirror = new MirrorTopic(
+                id,
+                link.name(),
+                link.sourceClusterId(),
+                source.id(),
+                1,
+                MirrorStage.MIRRORING,
+                source.partitions(),
+                List.of());
+        CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
+                .name(source.name())
+                .numPartitions(source.partitions())
+                .replicationFactor((short) replicationFactor(source.replicationFactor()))
+                .configs(settings.copied().entrySet().stream()
+                        .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
+                        .toList())
+                .build();
+        Outcome<CreateTopicsResponse.Topic> created = creation.createAfter(mirror.toRecord(), id, topic, false);
+        return new Outcome<>(
+                created.records(), Optional.ofNullable(created.response().errorMessage()));
+    }
+
+    /** Adds partitions to a mirror until it has {@code count}. Answers why it cannot. */
+    public Outcome<Optional<String>> addPartitions(MirrorLink link, MirrorTopic mirror, int count) {
+        TopicInfo topic = state.topicsById.get(mirror.topicId());
+        if (topic == null || !isFollowing(link, mirror) || count <= topic.partitions()) {
+            return Outcome.read(Optional.empty());
+        }
+        try {
+            List<ClusterPartitionsRecord.Partition> added = new PartitionPlanner(state, config, liveness)
+                            .place(
+                                    topic.targets(),
+                                    count - topic.partitions(),
+                                    topic.targets().get(0).size())
+                            .stream()
+                            .map(ClusterPartitionsRecord.Partition::new)
+                            .toList();
+            // The mirror's record comes first, so that no image shows the new partitions as writable.
+            return new Outcome<>(
+                    List.of(
+                            RecordType.encode(mirror.withPartitions(count).toRecord()),
+                            RecordType.encode(new ClusterPartitionsRecord(topic.id(), topic.partitions(), added))),
+                    Optional.empty());
+        } catch (Refusal refusal) {
+            return Outcome.read(Optional.ofNullable(refusal.getMessage()));
+        }
+    }
+
+    /** Gives a mirror the source's settings, and leaves the operator's. Answers why it cannot. */
+    public Outcome<Optional<String>> followSettings(MirrorLink link, MirrorTopic mirror, MirroredSettings settings) {
+        TopicInfo topic = state.topicsById.get(mirror.topicId());
+        if (topic == null || !isFollowing(link, mirror)) {
+            return Outcome.read(Optional.empty());
+        }
+        List<AlterConfigsRequest.Config> wanted = settings.appliedTo(topic.configs()).entrySet().stream()
+                .map(entry -> new AlterConfigsRequest.Config(entry.getKey(), entry.getValue()))
+                .toList();
+        Outcome<AlterConfigsResponse> changed = new ConfigChanges(state, layers)
+                .replace(new AlterConfigsRequest(
+                        List.of(new AlterConfigsRequest.Resource(ConfigResource.TOPIC, topic.name(), wanted)), false));
+        return new Outcome<>(
+                changed.records(),
+                Optional.ofNullable(changed.response().responses().get(0).errorMessage()));
+    }
+
+    /** Moves mirrors to the next stage of their promotion, each only if it has not changed since it was found ready. */
+    public Outcome<List<MirrorTopic>> advance(List<MirrorTopic> ready) {
+        List<MirrorTopic> moved = ready.stream()
+                .filter(mirror -> mirror.equals(state.mirrors.topic(mirror.topicId())))
+                .map(mirror -> mirror.withStage(
+                        mirror.stage() == MirrorStage.DRAINING ? MirrorStage.OPENING : MirrorStage.PROMOTED))
+                .toList();
+        return Outcome.ofMany(
+                moved.stream()
+                        .map(mirror -> RecordType.encode(mirror.toRecord()))
+                        .toList(),
+                moved);
+    }
+
+    /** Adds the source's ACLs, and removes those that this link copied and the source no longer has. Answers what it leaves out. */
+    public Outcome<List<MirroredAcls.Skipped>> followAcls(MirrorLink link, Set<Acl> source) {
+        if (!isRunning(link)) {
+            return Outcome.read(List.of());
+        }
+        if (!link.retiredTopics().isEmpty()
+                || state.mirrors.topicsOf(link.name()).stream()
+                        .anyMatch(topic -> topic.stage() != MirrorStage.MIRRORING)) {
+            // The operator now denies writes at the source, which must not deny them here.
+            return Outcome.read(List.of(new MirroredAcls.Skipped(
+                    "*", "a link follows no ACLs once a promotion has begun", "change them on both clusters")));
+        }
+        List<MirroredAcls.Skipped> skipped = new ArrayList<>();
+        List<Acl> added = new ArrayList<>();
+        for (Acl acl : source) {
+            if (allowsLocalTopic(acl)) {
+                skipped.add(new MirroredAcls.Skipped(
+                        MirroredAcls.describe(acl),
+                        "the topic of that name here is no mirror",
+                        "create the ACL if it applies here too"));
+            } else if (!state.acls.all().contains(acl)) {
+                added.add(acl);
+            }
+        }
+        List<Acl> removed = removable(link, source, added, skipped);
+        // What restricts comes first, so that no part of the change grants more than the whole.
+        Stream<ClusterAclRecord> changes = Stream.of(
+                        added.stream().filter(acl -> !acl.allows()).map(acl -> AclRecords.added(acl, link.name())),
+                        removed.stream().filter(Acl::allows).map(acl -> AclRecords.of(acl, true)),
+                        added.stream().filter(Acl::allows).map(acl -> AclRecords.added(acl, link.name())),
+                        removed.stream().filter(acl -> !acl.allows()).map(acl -> AclRecords.of(acl, true)))
+                .flatMap(Function.identity());
+        return new Outcome<>(
+                changes.limit(MAX_ACL_CHANGES).map(RecordType::encode).toList(), skipped);
+    }
+
+    private List<Acl> removable(MirrorLink link, Set<Acl> source, List<Acl> added, List<MirroredAcls.Skipped> skipped) {
+        SortedSet<Acl> gone = new TreeSet<>(state.aclsOf(link.name()));
+        gone.removeIf(source::contains);
+        if (gone.isEmpty() || !config.get(AuthorizerProperties.ALLOW_UNPROTECTED)) {
+            return List.copyOf(gone);
+        }
+        Set<ResourcePattern> guarded = Stream.concat(
+                        state.acls.all().stream().filter(acl -> !gone.contains(acl)), added.stream())
+                .map(Acl::pattern)
+                .collect(Collectors.toSet());
+        gone.stream()
+                .filter(acl -> !guarded.contains(acl.pattern()))
+                .forEach(acl -> skipped.add(new MirroredAcls.Skipped(
+                        MirroredAcls.describe(acl),
+                        "the source removed it, but here a resource without ACLs is open to everyone",
+                        "delete it yourself")));
+        return gone.stream().filter(acl -> guarded.contains(acl.pattern())).toList();
+    }
+
+    private boolean allowsLocalTopic(Acl acl) {
+        ResourcePattern pattern = acl.pattern();
+        TopicInfo topic = state.topicsByName.get(pattern.name());
+        return acl.allows()
+                && pattern.type() == ResourceType.TOPIC
+                && !pattern.prefixed()
+                && topic != null
+                && state.mirrors.topic(topic.id()) == null;
+    }
+
+    private boolean isRunning(MirrorLink link) {
+        return link.equals(state.mirrors.link(link.name())) && !link.paused();
+    }
+
+    private boolean isFollowing(MirrorLink link, MirrorTopic mirror) {
+        return isRunning(link)
+                && mirror.equals(state.mirrors.topic(mirror.topicId()))
+                && mirror.stage().copies();
+    }
+
+    /** An even number of replicas survives no more failures than one fewer, so it is rounded up where the brokers allow that. */
+    private int replicationFactor(int ofSource) {
+        int factor = Math.max(1, Math.min(ofSource | 1, defaults.expectedBrokers()));
+        return factor % 2 == 1 || EvenFactorPolicy.of(config) == EvenFactorPolicy.ACCEPT ? factor : factor - 1;
+    }
+}

@@ -1,0 +1,115 @@
+package io.flotilla.broker.group;
+
+import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.group.classic.Group;
+import io.flotilla.broker.group.classic.GroupRecords;
+import io.flotilla.broker.group.classic.GroupSettings;
+import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.CopyGroupOffsetsRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offsets that mirror links copy from their sources. A group takes them only while this cluster does not use it, so that a link never
+ * rewinds a group that has moved here. The group's own records tell that, so it holds after a failover and until the group is deleted or
+ * has expired.
+ */
+@NullMarked
+final class CopiedOffsets {
+    /** An unchanged offset is rewritten this often per retention, so that most of the retention is left when its link is deleted. */
+    private static final int RENEWALS = 8;
+
+    private final Map<String, Group> groups;
+    private final GroupIds ids;
+    private final PendingOffsets pending;
+    private final GroupSettings settings;
+    private final Clock clock;
+    private final Supplier<MetadataImage> metadata;
+
+    CopiedOffsets(
+            Map<String, Group> groups,
+            GroupIds ids,
+            PendingOffsets pending,
+            GroupSettings settings,
+            Clock clock,
+            Supplier<MetadataImage> metadata) {
+        this.groups = groups;
+        this.ids = ids;
+        this.pending = pending;
+        this.settings = settings;
+        this.clock = clock;
+        this.metadata = metadata;
+    }
+
+    /** Stores the offsets that changed. Answers NON_EMPTY_GROUP for a group in use, and UNKNOWN_TOPIC_ID if a topic is no unpromoted mirror. */
+    Outcome<ErrorCode> copy(CopyGroupOffsetsRequest.Group source) {
+        Group group = groups.get(source.groupId());
+        if (ids.typeOf(source.groupId()) != null || (group != null && isUsedHere(group))) {
+            return Outcome.read(ErrorCode.NON_EMPTY_GROUP);
+        }
+        MetadataImage image = metadata.get();
+        ErrorCode result = ErrorCode.NONE;
+        List<MachineRecord> records = new ArrayList<>();
+        for (CopyGroupOffsetsRequest.Offset each : source.offsets()) {
+            MirrorTopic mirror = image.mirrors().topic(each.topicId());
+            TopicInfo topic = image.topic(each.topicId());
+            if (mirror == null || topic == null || !mirror.stage().copies()) {
+                result = ErrorCode.UNKNOWN_TOPIC_ID;
+            } else if (group == null || !isCurrent(group.offsets.get(topic.name(), each.partition()), each)) {
+                // Without an epoch: the source's would make consumers wait for ever for one that high.
+                CommittedOffset offset = new CommittedOffset(
+                        each.offset(),
+                        -1,
+                        each.metadata(),
+                        clock.millis(),
+                        CommittedOffset.NO_EXPIRY,
+                        topic.id(),
+                        true);
+                records.add(GroupRecords.offset(source.groupId(), topic.name(), each.partition(), offset));
+            }
+        }
+        return Outcome.ofMany(records, result);
+    }
+
+    /** Whether an offset must not expire: its link exists, or its topic still waits for a failover. */
+    boolean isKept(CommittedOffset offset) {
+        if (!offset.copied()) {
+            return false;
+        }
+        MetadataImage image = metadata.get();
+        MirrorTopic mirror = image.mirrors().topic(offset.topicId());
+        return image.isEmpty()
+                || (mirror != null
+                        && (mirror.stage() != MirrorStage.PROMOTED
+                                || image.mirrors().link(mirror.link()) != null));
+    }
+
+    private boolean isUsedHere(Group group) {
+        return group.protocolType != null
+                || !group.pending.isEmpty()
+                || !pending.keys(group.id).isEmpty()
+                || group.offsets.topics().values().stream()
+                        .flatMap(partitions -> partitions.values().stream())
+                        .anyMatch(offset -> !offset.copied());
+    }
+
+    private boolean isCurrent(@Nullable CommittedOffset stored, CopyGroupOffsetsRequest.Offset source) {
+        return stored != null
+                && stored.offset() == source.offset()
+                && stored.metadata().equals(source.metadata())
+                && stored.topicId().equals(source.topicId())
+                && clock.millis() - stored.commitTimestamp() < settings.offsetsRetentionMs() / RENEWALS;
+    }
+}

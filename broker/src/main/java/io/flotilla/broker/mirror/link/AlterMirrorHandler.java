@@ -1,0 +1,161 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.controller.MirrorAction;
+import io.flotilla.broker.controller.MirrorLinkChanges;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.Mirrors;
+import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.Route;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterMirrorRequest;
+import io.flotilla.wire.message.AlterMirrorResponse;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** AlterMirror (32080): creates and changes links, and promotes their topics. */
+public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, AlterMirrorResponse> {
+    private final LinkServices services;
+
+    public AlterMirrorHandler(LinkServices services) {
+        this.services = services;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.ALTER_MIRROR;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public boolean onController() {
+        return true;
+    }
+
+    /** The metadata leader may be an older broker, which does not know the request. */
+    @Override
+    public boolean isLocal(AlterMirrorRequest request) {
+        return services.image().features().formatVersion() < Mirrors.FORMAT_VERSION;
+    }
+
+    @Override
+    public Access<AlterMirrorRequest, AlterMirrorResponse> access() {
+        return Access.cluster(Operation.ALTER);
+    }
+
+    @Override
+    public List<Change> changes(AlterMirrorRequest request, AlterMirrorResponse response) {
+        if (request.dryRun()) {
+            return List.of();
+        }
+        String detail =
+                MirrorAction.of(request.action()).map(MirrorAction::toString).orElse("unknown action")
+                        + (request.topics() == null ? "" : " topics=" + request.topics())
+                        + (request.groups() == null ? "" : " groups=" + request.groups())
+                        + (request.acls() < 0 ? "" : " acls=" + (request.acls() == 1))
+                        + (request.bytesPerSecond() == 0 ? "" : " rate=" + request.bytesPerSecond());
+        return List.of(new Change("MIRROR_LINK", request.link(), detail, response.errorCode()));
+    }
+
+    @Override
+    public CompletableFuture<AlterMirrorResponse> handle(RequestContext context, AlterMirrorRequest request) {
+        MirrorAction action = MirrorAction.of(request.action())
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.INVALID_REQUEST, "Unknown action " + request.action() + "; it must be 0 to 7"));
+        if (!MirrorLinkProperties.NAME.matcher(request.link()).matches()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST, "The name of a link has 1 to 64 letters, digits, - and _");
+        }
+        if (isLocal(request)) {
+            throw new ApiException(ErrorCode.UNSUPPORTED_VERSION, MirrorLinkChanges.NEEDS_UPGRADE);
+        }
+        // An empty command first: it fails unless this broker leads, and afterwards the image has all earlier changes.
+        return services.run(controller -> Outcome.read(action))
+                .thenCompose(same -> action == MirrorAction.CREATE || action == MirrorAction.UPDATE
+                        ? save(action, request)
+                        : apply(action, request))
+                .exceptionally(failure -> {
+                    if (Route.cause(failure) instanceof SourceException source) {
+                        return error(context, request, ErrorCode.INVALID_CONFIG, source.getMessage());
+                    }
+                    if (Route.cause(failure) instanceof ApiException refusal
+                            && refusal.error() != ErrorCode.NOT_CONTROLLER) {
+                        return error(context, request, refusal.error(), String.valueOf(refusal.getMessage()));
+                    }
+                    throw new CompletionException(Route.cause(failure));
+                });
+    }
+
+    private CompletableFuture<AlterMirrorResponse> save(MirrorAction action, AlterMirrorRequest request) {
+        boolean copiesMore = request.topics() != null
+                || (request.groups() != null && !request.groups().isEmpty())
+                || request.acls() == 1;
+        if (action == MirrorAction.UPDATE
+                && (!copiesMore || services.image().mirrors().link(request.link()) == null)) {
+            // Also while the source is away.
+            return copiesMore
+                    ? CompletableFuture.failedFuture(
+                            new ApiException(ErrorCode.RESOURCE_NOT_FOUND, "There is no link " + request.link()))
+                    : services.run(controller -> controller.mirrorLinks().save(request, null, List.of()));
+        }
+        List<String> patterns = Stream.of(request.topics(), request.groups())
+                .filter(Objects::nonNull)
+                .toList();
+        return Futures.each(patterns, pattern -> services.matching(request.link(), pattern, List.of()))
+                .thenCompose(valid -> new Inspection(services, request).run())
+                .thenCompose(found -> services.run(controller ->
+                                controller.mirrorLinks().save(request, found.sourceClusterId(), found.adopted()))
+                        .thenApply(saved -> saved.errorCode() != ErrorCode.NONE.code()
+                                ? saved
+                                : AlterMirrorResponse.builder()
+                                        .sourceClusterId(found.sourceClusterId())
+                                        .topics(found.topics())
+                                        .warnings(Stream.concat(saved.warnings().stream(), found.warnings().stream())
+                                                .toList())
+                                        .build()));
+    }
+
+    private CompletableFuture<AlterMirrorResponse> apply(MirrorAction action, AlterMirrorRequest request) {
+        if (request.topics() == null) {
+            return services.run(controller -> controller.mirrorLinks().apply(action, request, name -> true));
+        }
+        MetadataImage image = services.image();
+        List<String> names = image.mirrors().topicsOf(request.link()).stream()
+                .map(mirror -> image.topic(mirror.topicId()).name())
+                .toList();
+        return services.matching(request.link(), request.topics(), names)
+                .thenApply(Set::copyOf)
+                .thenCompose(selected -> services.run(
+                        controller -> controller.mirrorLinks().apply(action, request, selected::contains)));
+    }
+
+    @Override
+    public AlterMirrorResponse error(
+            RequestContext context, AlterMirrorRequest request, ErrorCode error, String message) {
+        return AlterMirrorResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
+    }
+}

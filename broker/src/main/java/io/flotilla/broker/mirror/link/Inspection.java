@@ -1,0 +1,216 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.config.AuthorizerConfig;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.controller.MirrorAction;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MirrorLink;
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.mirror.source.SourceCluster;
+import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterMirrorRequest;
+import io.flotilla.wire.message.DescribeConfigsRequest;
+import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.MetadataRequest;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Tries a link's settings on its source before they are stored. Used once. */
+final class Inspection {
+    /** Below the time for which brokers and clients wait for a forwarded request. */
+    private static final long TIMEOUT_MS = 25_000;
+
+    private static final int MAX_WARNINGS = 100;
+
+    private final LinkServices services;
+    private final MetadataImage image;
+    private final AlterMirrorRequest request;
+    private final String link;
+    private final @Nullable MirrorLink existing;
+    private final List<MirrorTopic> adopted = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /** @param topics the source's that match */
+    record Result(String sourceClusterId, List<String> topics, List<MirrorTopic> adopted, List<String> warnings) {}
+
+    Inspection(LinkServices services, AlterMirrorRequest request) {
+        this.services = services;
+        this.image = services.image();
+        this.request = request;
+        this.link = request.link();
+        this.existing = request.action() == MirrorAction.CREATE.code()
+                ? null
+                : image.mirrors().link(link);
+    }
+
+    /** Fails with {@link SourceException} or {@link ApiException}, which say what to correct. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
+    CompletableFuture<Result> run() {
+        SourceCluster source = services.source(link, existing == null ? null : existing.sourceClusterId());
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        EventLoop.Timer deadline = services.loop()
+                .schedule(
+                        () -> result.completeExceptionally(new SourceException(
+                                SourceException.Kind.UNAVAILABLE,
+                                "The source did not answer within " + TIMEOUT_MS + " ms; check " + bootstrapKey()
+                                        + ", and that its advertised addresses are reachable")),
+                        TIMEOUT_MS);
+        SourceView.read(source).thenCompose(this::inspect).whenComplete((found, failure) -> {
+            if (failure == null) {
+                result.complete(found);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result.whenComplete((found, failure) -> {
+            deadline.cancel();
+            source.close();
+        });
+    }
+
+    private CompletableFuture<Result> inspect(SourceView source) {
+        String pattern = Objects.requireNonNullElse(request.topics(), existing == null ? ".*" : existing.topics());
+        return services.matching(link, pattern, source.names()).thenCompose(topics -> checkReading(source, topics)
+                .thenCompose(nothing -> checkGroups(source))
+                .thenCompose(nothing -> checkAcls(source))
+                .thenCompose(nothing -> checkBrokers())
+                .thenCompose(nothing -> source.mirrors())
+                .thenCompose(theirs -> Futures.inChunks(
+                        topics, 100, chunk -> Futures.each(chunk, name -> checkName(source, name, theirs))))
+                .thenApply(nothing -> new Result(source.clusterId(), topics, adopted, warnings)));
+    }
+
+    private CompletableFuture<?> checkReading(SourceView source, List<String> topics) {
+        if (topics.isEmpty()) {
+            warn(
+                    "No topic of the source matches yet. The pattern must match a whole name, and the link's user needs DESCRIBE on the topic");
+            return Futures.done();
+        }
+        MetadataRequest rights = MetadataRequest.builder()
+                .topics(topics.stream()
+                        .map(name -> MetadataRequest.Topic.builder().name(name).build())
+                        .toList())
+                .allowAutoTopicCreation(false)
+                .includeTopicAuthorizedOperations(true)
+                .build();
+        return source.cluster()
+                .any(broker -> broker.call(MetadataResponse.class, rights))
+                .thenAccept(response -> response.topics().forEach(Inspection::requireRead))
+                .thenCompose(nothing -> source.settings(topics, (name, why) -> requireAuthorized(why)))
+                .thenAccept(settings -> new TreeMap<>(settings).forEach((name, judged) -> judged.refused()
+                        .forEach(setting -> warn("Topic " + name + ": " + setting.name() + "=" + setting.value()
+                                + " is not copied: " + setting.reason() + "; " + setting.advice()))));
+    }
+
+    private static void requireRead(MetadataResponse.Topic topic) {
+        int allowed = topic.topicAuthorizedOperations();
+        if (topic.errorCode() == ErrorCode.NONE.code()
+                && allowed != Integer.MIN_VALUE
+                && (allowed & (1 << Operation.READ.code())) == 0) {
+            throw SourceException.ofCode(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED.code(), "read topic " + topic.name(), "READ on the topic");
+        }
+    }
+
+    private CompletableFuture<Void> checkGroups(SourceView source) {
+        String pattern = request.groups();
+        if (pattern == null || pattern.isEmpty()) {
+            return Futures.done();
+        }
+        return SourceGroups.read(services, link, pattern, source).thenAccept(groups -> {
+            groups.failures.values().forEach(this::requireAuthorized);
+            if (groups.commits.isEmpty() && groups.failures.isEmpty()) {
+                warn(
+                        "No matching group of the source has offsets yet, or the link's user lacks DESCRIBE on the groups");
+            }
+        });
+    }
+
+    private CompletableFuture<Void> checkAcls(SourceView source) {
+        if (request.acls() != 1) {
+            return Futures.done();
+        }
+        if (!AuthorizerConfig.isOn(services.config())) {
+            throw new ApiException(
+                    ErrorCode.SECURITY_DISABLED,
+                    "This cluster would not enforce copied ACLs; set " + AuthorizerProperties.AUTHORIZER
+                            + " on every broker first");
+        }
+        return source.acls().thenAccept(acls -> acls.refused()
+                .forEach(acl ->
+                        warn("The ACL '" + acl.acl() + "' is not copied: " + acl.reason() + "; " + acl.advice())));
+    }
+
+    private CompletableFuture<?> checkBrokers() {
+        return Futures.each(services.view().aliveBrokers(image), broker -> {
+            DescribeConfigsRequest question = DescribeConfigsRequest.builder()
+                    .resources(List.of(new DescribeConfigsRequest.Resource(
+                            ConfigResource.BROKER, String.valueOf(broker.id()), List.of(bootstrapKey()))))
+                    .build();
+            return services.ask(broker.id(), DescribeConfigsResponse.class, question)
+                    .thenAccept(response -> {
+                        if (response.stream()
+                                .flatMap(answer -> answer.results().stream())
+                                .anyMatch(answer -> answer.errorCode() == ErrorCode.NONE.code()
+                                        && answer.configs().isEmpty())) {
+                            warn(
+                                    "Broker " + broker.id() + " lacks " + bootstrapKey()
+                                            + " and cannot copy the partitions that it leads; add the link's properties and restart it");
+                        }
+                    });
+        });
+    }
+
+    private CompletableFuture<Void> checkName(SourceView source, String name, MirrorPartitions theirs) {
+        Optional<MirrorTopic> candidate = existing == null || request.topics() != null
+                ? Adoption.candidate(image, link, source, name, theirs)
+                : Optional.empty();
+        if (candidate.isPresent()) {
+            return Adoption.obstacle(services, image.topic(name), candidate.get())
+                    .thenAccept(obstacle -> obstacle.ifPresentOrElse(
+                            reason -> warn("Topic " + name + " cannot mirror back: " + reason),
+                            () -> adopted.add(candidate.get())));
+        }
+        String obstacle = TopicSync.isOwn(image, link, name)
+                ? null
+                : TopicSync.obstacle(
+                        image, name, theirs.topic(source.topic(name).id()));
+        if (obstacle != null) {
+            warn("Topic " + name + " is not copied: " + obstacle);
+        }
+        return Futures.done();
+    }
+
+    /** A missing right refuses the request. Other failures pass, so they only warn. */
+    private void requireAuthorized(SourceException failure) {
+        if (failure.kind() == SourceException.Kind.AUTHORIZATION) {
+            throw failure;
+        }
+        warn(failure.getMessage());
+    }
+
+    private void warn(String warning) {
+        if (warnings.size() <= MAX_WARNINGS) {
+            warnings.add(
+                    warnings.size() < MAX_WARNINGS
+                            ? warning
+                            : "Further warnings are left out; the link's status lists more");
+        }
+    }
+
+    private String bootstrapKey() {
+        return MirrorLinkProperties.prefix(link) + MirrorLinkProperties.BOOTSTRAP_SERVERS.name();
+    }
+}

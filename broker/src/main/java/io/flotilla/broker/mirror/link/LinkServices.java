@@ -1,0 +1,74 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.topic.BrokerChannel;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.broker.mirror.source.SourceCluster;
+import io.flotilla.broker.regex.RegexWorkers;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What the control plane of mirroring needs from its broker. The futures of these methods complete on {@code loop}. */
+public record LinkServices(
+        BrokerConfig config,
+        Environment environment,
+        EventLoop loop,
+        ClusterView view,
+        MetadataLeader controller,
+        BrokerChannel brokers,
+        GroupCoordinators groups,
+        RegexWorkers expressions) {
+
+    MetadataImage image() {
+        return view.image();
+    }
+
+    SourceCluster source(String link, @Nullable String expectedClusterId) {
+        return new SourceCluster(link, expectedClusterId, config, environment, loop);
+    }
+
+    <R> CompletableFuture<R> run(Function<ClusterController, Outcome<R>> command) {
+        return onLoop(controller.run(command));
+    }
+
+    /** Asks a broker of this cluster; empty if it does not answer. */
+    <R extends ApiMessage> CompletableFuture<Optional<R>> ask(int brokerId, Class<R> type, ApiMessage request) {
+        return brokers.<R>call(brokerId, ApiKey.of(request.apiKey()).orElseThrow(), request)
+                .handleAsync((response, failure) -> Optional.ofNullable(type.cast(response)), loop);
+    }
+
+    /** Returns the names that match as a whole. Fails with {@link ApiException} if the expression is malformed or too large. */
+    CompletableFuture<List<String>> matching(String link, String regex, Collection<String> names) {
+        return expressions
+                .client(link, "mirror")
+                .filter(regex, List.copyOf(names).iterator(), name -> true)
+                .handleAsync(
+                        (found, failure) -> {
+                            if (failure != null) {
+                                throw new ApiException(
+                                        ErrorCode.INVALID_REQUEST, "The pattern " + failure.getMessage());
+                            }
+                            return found;
+                        },
+                        loop);
+    }
+
+    private <R> CompletableFuture<R> onLoop(CompletableFuture<R> future) {
+        return future.whenCompleteAsync((result, failure) -> {}, loop);
+    }
+}

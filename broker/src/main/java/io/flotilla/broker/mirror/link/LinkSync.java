@@ -1,0 +1,151 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MirrorLink;
+import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.Mirrors;
+import io.flotilla.broker.mirror.LinkReports.Report;
+import io.flotilla.broker.mirror.rules.MirroredAcls;
+import io.flotilla.broker.mirror.source.SourceCluster;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Follows the source of one link in rounds, while this broker leads the metadata. */
+final class LinkSync {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkSync.class);
+
+    /** The report before the first round. */
+    static final Report UNKNOWN = new Report(null, -1, 0, List.of());
+
+    /** The longest pause between rounds while a promotion waits, because producers may be waiting too. */
+    private static final long DRAINING_INTERVAL_MS = 1_000;
+
+    private final LinkServices services;
+    private final String sourceClusterId;
+    private final SourceCluster source;
+    private final Draining draining = new Draining();
+    private volatile Report status = UNKNOWN;
+    private boolean running;
+    private boolean closed;
+    private long finishedNanos;
+
+    /** As of the last round's start. */
+    private @Nullable Mirrors seen;
+
+    LinkSync(LinkServices services, MirrorLink link) {
+        this.services = services;
+        this.sourceClusterId = link.sourceClusterId();
+        this.source = services.source(link.name(), sourceClusterId);
+    }
+
+    /** Any thread. */
+    Report status() {
+        return status;
+    }
+
+    boolean serves(@Nullable MirrorLink link) {
+        return link != null && link.sourceClusterId().equals(sourceClusterId);
+    }
+
+    /** Starts a round if none runs, and the interval has passed or a link or mirror has changed. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
+    void poll(MetadataImage image, MirrorLink link) {
+        if (running || !isDue(image.mirrors(), link)) {
+            return;
+        }
+        seen = image.mirrors();
+        if (link.paused()) {
+            finishedNanos = services.environment().clock().nanoTime();
+            status = new Report(null, status.lastSyncMs(), status.copiedGroups(), List.of());
+            return;
+        }
+        running = true;
+        SourceView.read(source)
+                .thenCompose(view -> run(Round.begin(services, image, link, view)))
+                .whenComplete((result, failure) -> finished(link, result, failure));
+    }
+
+    void close() {
+        closed = true;
+        source.close();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // images share the object until it changes
+    private boolean isDue(Mirrors mirrors, MirrorLink link) {
+        if (mirrors != seen) {
+            return true;
+        }
+        long idleMs =
+                TimeUnit.NANOSECONDS.toMillis(services.environment().clock().nanoTime() - finishedNanos);
+        return idleMs >= services.config().get(MirrorLinkProperties.SYNC_INTERVAL_MS)
+                || (idleMs >= DRAINING_INTERVAL_MS
+                        && mirrors.topicsOf(link.name()).stream()
+                                .anyMatch(topic -> topic.stage() == MirrorStage.DRAINING));
+    }
+
+    /** ACLs come before topics, so that a new mirror is never readable without its denials. */
+    private CompletableFuture<Report> run(Round round) {
+        return followAcls(round)
+                .thenCompose(nothing -> new TopicSync(round).run())
+                .thenCompose(
+                        nothing -> MirrorPartitions.local(services, round.link().name()))
+                .thenCompose(local -> {
+                    GroupSync groups = new GroupSync(round, local);
+                    return draining.drained(round, local)
+                            .thenCompose(drained ->
+                                    groups.run().thenCompose(nothing -> draining.open(round, drained, groups)))
+                            .thenCompose(nothing -> LateRecords.report(round, local))
+                            .thenApply(nothing -> new Report(
+                                    null,
+                                    services.environment().clock().millis(),
+                                    groups.copiedGroups(),
+                                    round.notices().toList()));
+                });
+    }
+
+    private CompletableFuture<Void> followAcls(Round round) {
+        if (!round.link().acls()) {
+            return Futures.done();
+        }
+        Consumer<MirroredAcls.Skipped> notice =
+                acl -> round.notices().add(Notices.Kind.ACL, acl.acl(), acl.reason() + "; " + acl.advice());
+        return round.source()
+                .acls()
+                .thenCompose(acls -> {
+                    acls.refused().forEach(notice);
+                    return services.run(
+                                    controller -> controller.mirrorUpdates().followAcls(round.link(), acls.copied()))
+                            .thenAccept(skipped -> Stream.concat(skipped.stream(), acls.ignored().stream())
+                                    .forEach(notice));
+                })
+                .exceptionally(failure -> {
+                    round.notices().add(Notices.Kind.ACL, "*", Futures.explain(failure));
+                    return null;
+                });
+    }
+
+    private void finished(MirrorLink link, @Nullable Report result, @Nullable Throwable failure) {
+        running = false;
+        finishedNanos = services.environment().clock().nanoTime();
+        if (closed) {
+            return;
+        }
+        Report before = status;
+        status = failure == null
+                ? Objects.requireNonNull(result)
+                : new Report(Futures.explain(failure), before.lastSyncMs(), before.copiedGroups(), before.notices());
+        if (failure != null && before.problem() == null) {
+            LOG.warn("Link {} cannot follow its source, and will retry: {}", link.name(), status.problem());
+        } else if (failure == null && before.problem() != null) {
+            LOG.info("Link {} follows its source again", link.name());
+        }
+    }
+}

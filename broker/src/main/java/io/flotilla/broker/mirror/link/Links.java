@@ -1,0 +1,86 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.Mirrors;
+import io.flotilla.broker.mirror.LinkReports;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs all links while this broker leads the metadata. Idle in a cluster that has never had one. */
+public final class Links implements LinkReports {
+    private static final long POLL_MS = 200;
+
+    private final LinkServices services;
+    private final BooleanSupplier leading;
+    private final Openings openings;
+    private final PeriodicTask polling;
+    private final Map<String, LinkSync> syncs = new ConcurrentSkipListMap<>();
+    private boolean started;
+
+    /** @param leading whether this broker leads the metadata; any thread */
+    public Links(LinkServices services, BooleanSupplier leading) {
+        this.services = services;
+        this.leading = leading;
+        this.openings = new Openings(services);
+        this.polling = PeriodicTask.every(
+                services.loop(),
+                Math.min(POLL_MS, services.config().get(MirrorLinkProperties.SYNC_INTERVAL_MS)),
+                this::poll);
+    }
+
+    /** On the metadata loop. */
+    public void metadataChanged(MetadataImage image) {
+        if (!started && !image.mirrors().equals(Mirrors.NONE)) {
+            started = true;
+            polling.start(0);
+        }
+    }
+
+    @Override
+    public @Nullable Report report(String link) {
+        if (!leading.getAsBoolean()) {
+            return null;
+        }
+        LinkSync sync = syncs.get(link);
+        Report last = sync == null ? LinkSync.UNKNOWN : sync.status();
+        return new Report(
+                last.problem(),
+                last.lastSyncMs(),
+                last.copiedGroups(),
+                Stream.concat(openings.notices(link).stream(), last.notices().stream())
+                        .toList());
+    }
+
+    /** On the metadata loop. */
+    public void stop() {
+        polling.stop();
+        retain(Mirrors.NONE);
+    }
+
+    private void poll() {
+        if (!leading.getAsBoolean()) {
+            retain(Mirrors.NONE);
+            return;
+        }
+        MetadataImage image = services.image();
+        retain(image.mirrors());
+        image.mirrors().links().forEach((name, link) -> syncs.computeIfAbsent(
+                        name, first -> new LinkSync(services, link))
+                .poll(image, link));
+        openings.poll(image);
+    }
+
+    private void retain(Mirrors wanted) {
+        syncs.forEach((name, sync) -> {
+            if (!sync.serves(wanted.link(name))) {
+                syncs.remove(name);
+                sync.close();
+            }
+        });
+    }
+}

@@ -1,0 +1,48 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MirrorLink;
+import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.MirrorTopic;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the steps of one round of a link share.
+ *
+ * @param followed by name, the link's mirrors in {@code image} that still copy a topic that the source has
+ */
+record Round(
+        LinkServices services,
+        MetadataImage image,
+        MirrorLink link,
+        SourceView source,
+        SortedMap<String, MirrorTopic> followed,
+        Notices notices) {
+    static Round begin(LinkServices services, MetadataImage image, MirrorLink link, SourceView source) {
+        Round round = new Round(services, image, link, source, new TreeMap<>(), new Notices());
+        round.mirrors().forEach((name, mirror) -> {
+            if (mirror.stage().copies()) {
+                String mismatch = source.mismatch(name, mirror);
+                if (mismatch == null) {
+                    round.followed.put(name, mirror);
+                } else {
+                    round.notices.add(
+                            mirror.stage() == MirrorStage.DRAINING ? Notices.Kind.PROMOTION : Notices.Kind.TOPIC,
+                            name,
+                            mismatch);
+                }
+            }
+        });
+        return round;
+    }
+
+    /** Returns all topics of the link, by name. */
+    SortedMap<String, MirrorTopic> mirrors() {
+        SortedMap<String, MirrorTopic> byName = new TreeMap<>();
+        image.mirrors()
+                .topicsOf(link.name())
+                .forEach(mirror -> byName.put(image.topic(mirror.topicId()).name(), mirror));
+        return byName;
+    }
+}

@@ -1,0 +1,150 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.mirror.source.SourceConnection;
+import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ListGroupsRequest;
+import io.flotilla.wire.message.ListGroupsResponse;
+import io.flotilla.wire.message.OffsetFetchRequest;
+import io.flotilla.wire.message.OffsetFetchResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The stable offsets of a source's groups, read once. */
+final class SourceGroups {
+    /** Later versions name topics by id. */
+    private static final int HIGHEST_FETCH_VERSION = 9;
+
+    private static final int FIRST_VERSION_WITH_MANY_GROUPS = 8;
+    private static final int GROUPS_PER_REQUEST = 100;
+
+    /** By group. */
+    final SortedMap<String, List<Commit>> commits = new TreeMap<>();
+
+    /** By group, or {@code *} for unknown groups: why its offsets could not be read. */
+    final SortedMap<String, SourceException> failures = new TreeMap<>();
+
+    /** @param stable false while a transaction may still change it; then the offset is unknown */
+    record Commit(String topic, int partition, long offset, String metadata, boolean stable) {}
+
+    private SourceGroups() {}
+
+    /** Asks every broker of the source for the matching groups that it coordinates. Never fails. */
+    static CompletableFuture<SourceGroups> read(LinkServices services, String link, String pattern, SourceView source) {
+        SourceGroups groups = new SourceGroups();
+        if (source.lacksCoordinator()) {
+            groups.failures.put(
+                    "*",
+                    new SourceException(
+                            SourceException.Kind.UNAVAILABLE, "Some of the source's groups have no coordinator"));
+        }
+        return Futures.each(source.cluster().brokers(), broker -> broker.call(
+                                ListGroupsResponse.class,
+                                ListGroupsRequest.builder().build())
+                        .thenCompose(listed -> services.matching(link, pattern, withOffsets(listed)))
+                        .thenCompose(ids -> groups.fetch(broker, new ArrayDeque<>(ids)))
+                        .exceptionally(failure -> {
+                            groups.failures.put(
+                                    "*",
+                                    new SourceException(
+                                            SourceException.of(failure).kind(), Futures.explain(failure)));
+                            return null;
+                        }))
+                .thenApply(all -> groups);
+    }
+
+    private static List<String> withOffsets(ListGroupsResponse listed) {
+        if (listed.errorCode() != ErrorCode.NONE.code()) {
+            throw SourceException.ofCode(listed.errorCode(), "list the groups", "DESCRIBE on the groups");
+        }
+        return listed.groups().stream()
+                .filter(group -> !group.protocolType().equals("share"))
+                .map(ListGroupsResponse.Group::groupId)
+                .toList();
+    }
+
+    private CompletableFuture<Void> fetch(SourceConnection broker, Deque<String> left) {
+        if (left.isEmpty()) {
+            return Futures.done();
+        }
+        String first = left.getFirst();
+        return broker.call(
+                        OffsetFetchResponse.class,
+                        ApiKey.OFFSET_FETCH,
+                        HIGHEST_FETCH_VERSION,
+                        version -> request(version, left))
+                .thenCompose(response -> {
+                    if (response.groups().isEmpty()) {
+                        take(first, response);
+                    }
+                    response.groups().forEach(this::take);
+                    return fetch(broker, left);
+                });
+    }
+
+    private static OffsetFetchRequest request(int version, Deque<String> left) {
+        OffsetFetchRequest.Builder request = OffsetFetchRequest.builder().requireStable(true);
+        if (version < FIRST_VERSION_WITH_MANY_GROUPS) {
+            return request.groupId(left.removeFirst()).topics(null).build();
+        }
+        List<OffsetFetchRequest.Group> groups = new ArrayList<>();
+        while (groups.size() < GROUPS_PER_REQUEST && !left.isEmpty()) {
+            groups.add(OffsetFetchRequest.Group.builder()
+                    .groupId(left.removeFirst())
+                    .topics(null)
+                    .build());
+        }
+        return request.groups(groups).build();
+    }
+
+    private void take(String group, OffsetFetchResponse response) {
+        check(group, response.errorCode());
+        response.topics().forEach(topic -> topic.partitions()
+                .forEach(each -> take(
+                        group,
+                        topic.name(),
+                        each.partitionIndex(),
+                        each.committedOffset(),
+                        each.metadata(),
+                        each.errorCode())));
+    }
+
+    private void take(OffsetFetchResponse.Group group) {
+        check(group.groupId(), group.errorCode());
+        group.topics().forEach(topic -> topic.partitions()
+                .forEach(each -> take(
+                        group.groupId(),
+                        topic.name(),
+                        each.partitionIndex(),
+                        each.committedOffset(),
+                        each.metadata(),
+                        each.errorCode())));
+    }
+
+    private void take(
+            String group, String topic, int partition, long offset, @Nullable String metadata, short errorCode) {
+        boolean unstable = errorCode == ErrorCode.UNSTABLE_OFFSET_COMMIT.code();
+        if (unstable || (errorCode == ErrorCode.NONE.code() && offset >= 0)) {
+            commits.computeIfAbsent(group, first -> new ArrayList<>())
+                    .add(new Commit(topic, partition, offset, Objects.requireNonNullElse(metadata, ""), !unstable));
+        } else {
+            check(group, errorCode);
+        }
+    }
+
+    private void check(String group, short errorCode) {
+        if (errorCode != ErrorCode.NONE.code() && errorCode != ErrorCode.GROUP_ID_NOT_FOUND.code()) {
+            failures.put(
+                    group,
+                    SourceException.ofCode(errorCode, "read the offsets of group " + group, "DESCRIBE on the group"));
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.controller.MirrorUpdates;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MirrorLink;
+import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.mirror.rules.MirroredSettings;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One round's work on topics: it creates mirrors, adds partitions and follows settings. It never deletes anything. */
+final class TopicSync {
+    /** So that other commands get their turn on the controller. */
+    private static final int TOPICS_AT_A_TIME = 50;
+
+    private final Round round;
+    private final LinkServices services;
+    private final MirrorLink link;
+
+    TopicSync(Round round) {
+        this.round = round;
+        this.services = round.services();
+        this.link = round.link();
+    }
+
+    CompletableFuture<Void> run() {
+        return services.matching(link.name(), link.topics(), round.source().names())
+                .thenCompose(this::missing)
+                .thenCompose(missing -> {
+                    List<String> names = Stream.concat(round.followed().keySet().stream(), missing.stream())
+                            .toList();
+                    return round.source()
+                            .settings(names, (name, why) -> round.notices()
+                                    .add(Notices.Kind.TOPIC, name, why.getMessage()))
+                            .thenCompose(settings -> Futures.inChunks(
+                                    names,
+                                    TOPICS_AT_A_TIME,
+                                    chunk -> Futures.each(chunk, name -> follow(name, settings.get(name)))));
+                });
+    }
+
+    /** Returns the matching topics that need a mirror. */
+    private CompletableFuture<List<String>> missing(List<String> matching) {
+        List<String> unclaimed = matching.stream()
+                .filter(name -> !isOwn(round.image(), link.name(), name))
+                .toList();
+        if (unclaimed.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return round.source().mirrors().thenApply(theirs -> {
+            List<String> missing = new ArrayList<>();
+            for (String name : unclaimed) {
+                String obstacle = link.retiredTopics().contains(name)
+                        ? "it was promoted and then deleted here; delete the link and create it again to copy the topic once more"
+                        : obstacle(
+                                round.image(),
+                                name,
+                                theirs.topic(round.source().topic(name).id()));
+                if (obstacle == null) {
+                    missing.add(name);
+                } else {
+                    round.notices().add(Notices.Kind.TOPIC, name, obstacle);
+                }
+            }
+            return missing;
+        });
+    }
+
+    /** Whether the topic is or was a mirror of this link. */
+    static boolean isOwn(MetadataImage image, String link, String name) {
+        TopicInfo local = image.topic(name);
+        MirrorTopic mirror = local == null ? null : image.mirrors().topic(local.id());
+        return mirror != null && mirror.link().equals(link);
+    }
+
+    /**
+     * Returns why a link cannot create a mirror with this name; null if it can.
+     *
+     * @param atSource what the source says if its topic is or was a mirror itself
+     */
+    static @Nullable String obstacle(
+            MetadataImage image, String name, DescribeMirrorsResponse.@Nullable Topic atSource) {
+        TopicInfo local = image.topic(name);
+        boolean fromHere = atSource != null && atSource.sourceClusterId().equals(image.clusterId());
+        if (atSource != null && fromHere && atSource.stage() != MirrorStage.PROMOTED.code()) {
+            return "the source's topic is a mirror of this cluster; promote it there, then update this link's topics";
+        }
+        if (local == null) {
+            return null;
+        }
+        MirrorTopic mirror = image.mirrors().topic(local.id());
+        if (mirror != null && mirror.stage() != MirrorStage.PROMOTED) {
+            return "it is a mirror of link " + mirror.link();
+        }
+        return atSource != null && fromHere && atSource.sourceTopicId().equals(local.id())
+                ? "the source's topic was promoted from this one; update the link's topics to mirror it back, or delete it here to copy it again"
+                : "a topic of this name exists here; delete it to copy the source's";
+    }
+
+    /** @param settings null if the source refused them */
+    private CompletableFuture<Void> follow(String name, @Nullable MirroredSettings settings) {
+        MirrorUpdates.SourceTopic source = round.source().topic(name);
+        MirrorTopic mirror = round.followed().get(name);
+        if (settings != null) {
+            settings.refused().forEach(setting -> round.notices()
+                    .add(
+                            Notices.Kind.SETTING,
+                            name + " " + setting.name() + "=" + setting.value(),
+                            setting.reason() + "; " + setting.advice()));
+        }
+        if (mirror == null) {
+            // With this cluster's default retention instead of the source's, the mirror could delete records.
+            return settings == null
+                    ? Futures.done()
+                    : update(Notices.Kind.TOPIC, name, updates -> updates.create(link, source, settings));
+        }
+        Map<String, String> current = round.image().topic(name).configs();
+        CompletableFuture<Void> followed =
+                settings == null || settings.appliedTo(current).equals(current)
+                        ? Futures.done()
+                        : update(Notices.Kind.SETTING, name, updates -> updates.followSettings(link, mirror, settings));
+        return source.partitions() <= mirror.partitions()
+                ? followed
+                : followed.thenCompose(nothing -> update(
+                        Notices.Kind.TOPIC, name, updates -> updates.addPartitions(link, mirror, source.partitions())));
+    }
+
+    private CompletableFuture<Void> update(
+            Notices.Kind kind, String name, Function<MirrorUpdates, Outcome<Optional<String>>> command) {
+        return services.run(controller -> command.apply(controller.mirrorUpdates()))
+                .thenAccept(
+                        refusal -> refusal.ifPresent(reason -> round.notices().add(kind, name, reason)));
+    }
+}
