@@ -43,3 +43,4 @@ response
         openTransactions int32
         skippedOffsets int64           # the source deleted them before they were copied
         promotedAt    int64 = -1       # the end of the copy, before the abort markers of the promotion
+        promotedEpoch int32 = -1       # the source's leader epoch of the offset before that

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 final class CalmCluster {
     static final String VOTERS = "1@10.0.0.1:9092,2@10.0.0.2:9092,3@10.0.0.3:9092";
 
-    private final SimWorld world = new SimWorld(1, new Trace(false));
+    final SimWorld world = new SimWorld(1, new Trace(false));
     final SimNetwork network = new SimNetwork(world);
     private final SimClient client = new SimClient("client", "10.0.1.1", world, network);
     private final SimClient operator = new SimClient("operator", "10.0.1.2", world, network);

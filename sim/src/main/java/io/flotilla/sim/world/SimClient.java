@@ -51,6 +51,10 @@ public final class SimClient {
         return host;
     }
 
+    public Network network() {
+        return network;
+    }
+
     public SimProcess process() {
         return process;
     }

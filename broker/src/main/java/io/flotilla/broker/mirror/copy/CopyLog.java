@@ -64,6 +64,18 @@ final class CopyLog {
                 : Trouble.notAdoptable(end, adoptedAt);
     }
 
+    /** Whether the copy is about to continue records that this cluster wrote. */
+    boolean isAdopting() {
+        return mark() == null && !isEmpty();
+    }
+
+    /** Whether the log's last record has this leader epoch. Another log that got the same offset in that epoch has the same records. */
+    boolean endsInEpoch(int epoch) {
+        long end = log.logEndOffset();
+        return log.endOffsetForEpoch(epoch).endOffset() == end
+                && log.endOffsetForEpoch(epoch - 1).endOffset() < end;
+    }
+
     /** Whether the log holds no offset. */
     boolean isEmpty() {
         return log.logStartOffset() >= log.logEndOffset();
@@ -163,8 +175,9 @@ final class CopyLog {
         if (isAheadOfMetadata() || (mark != null && mark.isPromoted())) {
             return true;
         }
-        long end = log.logEndOffset();
-        mark = mark == null ? first(Progress.startingAt(end, 0)) : mark;
+        // Of a copy that never began, no offset is known to match the source.
+        long end = mark == null ? 0 : log.logEndOffset();
+        mark = mark == null ? first(Progress.startingAt(0, 0)) : mark;
         if (latest == null || latest.isPromoted()) {
             // Nothing was copied, so the producers and transactions are this cluster's own.
             return mirror.append(mark.endedBy(new MirrorMark.Promoted(end)));

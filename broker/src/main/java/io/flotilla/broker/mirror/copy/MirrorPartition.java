@@ -240,9 +240,12 @@ final class MirrorPartition {
                 .openTransactions(replica.openTransactions())
                 .skippedOffsets(mark == null ? 0 : mark.progress().skippedOffsets());
         MirrorMark.End end = mark == null ? null : mark.end();
-        if (end instanceof MirrorMark.Promoted promoted && !replica.mirror().isClosed()) {
+        if (mark != null
+                && end instanceof MirrorMark.Promoted promoted
+                && !replica.mirror().isClosed()) {
             return report.state(CopyState.PROMOTED.code())
                     .promotedAt(promoted.offset())
+                    .promotedEpoch(mark.progress().lastEpoch(promoted.offset()))
                     .build();
         }
         Trouble shown = end instanceof MirrorMark.Stopped stopped

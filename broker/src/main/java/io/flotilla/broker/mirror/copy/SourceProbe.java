@@ -3,7 +3,10 @@ package io.flotilla.broker.mirror.copy;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.mirror.copy.SourceRequests.PartitionKey;
 import io.flotilla.broker.mirror.source.SourceConnection;
+import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeMirrorsRequest;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.MetadataResponse;
@@ -29,6 +32,7 @@ final class SourceProbe {
     private final Map<MirrorPartition, Asked> asked = new LinkedHashMap<>();
     private final Map<PartitionKey, ListOffsetsResponse.Partition> starts = new HashMap<>();
     private final Map<PartitionKey, OffsetForLeaderEpochResponse.Partition> ends = new HashMap<>();
+    private final Map<PartitionKey, DescribeMirrorsResponse.Partition> promotions = new HashMap<>();
     private final Clock clock;
 
     SourceProbe(List<MirrorPartition> partitions, Clock clock) {
@@ -51,7 +55,8 @@ final class SourceProbe {
      * @return completes with false if the source's metadata should be read again
      */
     CompletableFuture<Boolean> run(SourceConnection source, Predicate<MirrorPartition> wanted) {
-        return source.call(ListOffsetsResponse.class, startsRequest())
+        return readPromotions(source)
+                .thenCompose(nothing -> source.call(ListOffsetsResponse.class, startsRequest()))
                 .thenCompose(response -> {
                     response.topics().forEach(topic -> topic.partitions()
                             .forEach(start ->
@@ -64,6 +69,41 @@ final class SourceProbe {
                     return source.call(MetadataResponse.class, SourceRequests.metadata(asked.keySet()));
                 })
                 .thenApply(metadata -> judge(SourceRequests.topicsOf(metadata), wanted));
+    }
+
+    /** The source of an adopted topic is a Flotilla cluster that mirrored it, and knows which epoch it copied last. */
+    private CompletableFuture<Void> readPromotions(SourceConnection source) {
+        if (asked.keySet().stream().noneMatch(partition -> partition.copy().isAdopting())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return source.call(
+                        DescribeMirrorsResponse.class,
+                        DescribeMirrorsRequest.builder().build())
+                .thenAccept(response -> {
+                    if (response.errorCode() != ErrorCode.NONE.code()) {
+                        throw SourceException.ofCode(
+                                response.errorCode(), "describe mirrors", "DESCRIBE on the cluster");
+                    }
+                    response.links().stream()
+                            .flatMap(link -> link.topics().stream())
+                            .forEach(topic -> topic.partitions()
+                                    .forEach(each ->
+                                            promotions.put(new PartitionKey(topic.name(), each.partition()), each)));
+                });
+    }
+
+    /** An equal end is not enough: a forced recovery here may have replaced records that the source had copied. */
+    private boolean checkAdoption(MirrorPartition partition) {
+        DescribeMirrorsResponse.Partition promotion =
+                promotions.get(new PartitionKey(partition.topicName(), partition.index()));
+        if (promotion == null || promotion.promotedAt() < 0) {
+            partition.fail(Trouble.unavailable("The source's leader does not report the partition as promoted"));
+        } else if (promotion.promotedEpoch() >= 0 && !partition.copy().endsInEpoch(promotion.promotedEpoch())) {
+            partition.fail(Trouble.rewritten(partition.copy().position()));
+        } else {
+            return true;
+        }
+        return false;
     }
 
     private ListOffsetsRequest startsRequest() {
@@ -93,7 +133,9 @@ final class SourceProbe {
             MirrorPartition partition = entry.getKey();
             Asked now = new Asked(partition.copy().position(), epochToAsk(partition));
             if (wanted.test(partition) && now.equals(entry.getValue())) {
-                answered &= partition.checkIdentity(topics.get(partition.topicName())) && judge(partition, now);
+                answered &= partition.checkIdentity(topics.get(partition.topicName()))
+                        && (!partition.copy().isAdopting() || checkAdoption(partition))
+                        && judge(partition, now);
             }
         }
         return answered;

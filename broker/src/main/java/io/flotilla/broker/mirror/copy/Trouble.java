@@ -65,6 +65,14 @@ record Trouble(@Nullable String cause, String problem) {
                 + ". If this lasts, move the partition's leader at the source");
     }
 
+    static Trouble rewritten(long end) {
+        return new Trouble(
+                "diverged",
+                "This partition ends at offset " + end
+                        + " like the source's copy of it, but it has lost and replaced records" + " since."
+                        + KEEP_OR_COPY_AGAIN);
+    }
+
     static Trouble notAdoptable(long end, long adoptedAt) {
         String fix = " Delete the topic here to copy it again, or run `flotilla mirror failover` to keep it as it is";
         return end > adoptedAt

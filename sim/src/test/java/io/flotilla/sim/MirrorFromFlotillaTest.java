@@ -1,0 +1,79 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterMirrorRequest;
+import io.flotilla.wire.message.AlterMirrorResponse;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Broker 4 is a cluster of its own. The standby mirrors it and takes over; then broker 4 mirrors the standby. */
+class MirrorFromFlotillaTest extends MirrorScenario {
+    private static final int OLD = 4;
+
+    @BeforeEach
+    void failOver() {
+        cluster.start(3);
+        cluster.runUntil(cluster.add("4@10.0.0.4:9092")::isReady);
+        CreateTopicsRequest create = CreateTopicsRequest.builder()
+                .topics(List.of(CreateTopicsRequest.Topic.builder()
+                        .name("t")
+                        .numPartitions(1)
+                        .replicationFactor((short) 1)
+                        .configs(List.of(new CreateTopicsRequest.Config("retention.ms", "-1")))
+                        .build()))
+                .timeoutMs(5_000)
+                .build();
+        cluster.await(cluster.call(OLD, create, 7, CreateTopicsResponse.class, answer -> answer));
+        produce(leader(List.of(OLD)), idempotent(7, 0, "a"));
+        alter(1, "old", CREATE);
+        awaitCopied(1);
+        cluster.broker(OLD).kill();
+        awaitState(UNAVAILABLE);
+        cluster.broker(OLD).start();
+        int only = leader(STANDBY);
+        cluster.broker(only).losePower();
+        cluster.broker(only).start();
+        produce(leader(List.of(OLD)), idempotent(7, 1, "b"));
+        awaitCopied(2);
+        alter(1, "old", FAIL_OVER);
+        assertThat(awaitState(PROMOTED).promotedEpoch()).isEqualTo(replica(OLD).term());
+        assertThat(produce(leader(STANDBY), idempotent(7, 0, "c")).baseOffset()).isEqualTo(2);
+        cluster.run(3_000);
+    }
+
+    @Test
+    void theOldClusterMirrorsBackAndTakesOverAgain() {
+        alter(OLD, "back", CREATE);
+        awaitReport(List.of(OLD), report -> report.copiedOffset() == 3);
+        assertThat(produce(OLD, plain("refused")).errorCode()).isEqualTo(ErrorCode.POLICY_VIOLATION.code());
+        alter(OLD, "back", PROMOTE);
+        awaitReport(List.of(OLD), report -> report.state() == PROMOTED);
+        produce(OLD, idempotent(7, 0, "d"));
+        assertThat(readCommitted(OLD)).containsExactly("0=a", "1=b", "2=c", "3=d");
+    }
+
+    @Test
+    void aRecordThatRacesWithTheAdoptionIsKeptAndStopsTheCopy() {
+        Replica metadata = cluster.broker(OLD).broker().replicas().metadata();
+        long before = metadata.logEndOffset();
+        AlterMirrorRequest create =
+                AlterMirrorRequest.builder().link("back").topics("t").build();
+        var created = cluster.call(OLD, create, 0, AlterMirrorResponse.class, AlterMirrorResponse::errorCode);
+        // The link's record and the topic's.
+        cluster.runUntil(() -> metadata.logEndOffset() >= before + 2);
+        Replica old = replica(OLD);
+        old.loop().execute(() -> old.writes().produce(plain("only here"), Long.MAX_VALUE / 2, result -> {}));
+        assertThat(cluster.await(created)).isZero();
+        DescribeMirrorsResponse.Partition report = awaitReport(List.of(OLD), each -> each.state() == STOPPED);
+        assertThat(report.cause()).isEqualTo("longer-than-source");
+        assertThat(report.problem()).contains("holds 1 records", "offset 2");
+        assertThat(readCommitted(OLD)).containsExactly("0=a", "1=b", "2=only here");
+    }
+}
