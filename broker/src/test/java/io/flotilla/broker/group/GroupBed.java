@@ -15,6 +15,7 @@ import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.classic.SyncCommand;
 import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +43,7 @@ public final class GroupBed {
     public final TestLoop loop = new TestLoop();
     MachineHost<GroupMachine> host;
     public TestPartition partition;
+    MetadataImage image = MetadataImage.EMPTY;
     private int uuids;
 
     public GroupBed() {
@@ -158,8 +160,13 @@ public final class GroupBed {
         GroupSettings settings = new GroupSettings(6_000, 300_000, maxSize, DELAY_MS, RETENTION_MS, CHECK_MS, 100);
         return new MachineHost<>(
                 "offsets-0",
-                (term, timers, maxBatchBytes) ->
-                        new GroupMachine(settings, loop, random(), timers, maxBatchBytes, GroupPlugins.NONE),
+                (term, timers, maxBatchBytes) -> new GroupMachine(
+                        settings,
+                        loop,
+                        random(),
+                        timers,
+                        maxBatchBytes,
+                        new GroupPlugins(() -> image, Runnable::run, List.of())),
                 loop);
     }
 

@@ -108,7 +108,7 @@ final class RandomChanges {
                 : new ClusterMirrorLinkRecord(
                         link,
                         "source-" + random.nextInt(2),
-                        "topic.*",
+                        "topic.*" + random.nextInt(2),
                         random.nextBoolean() ? null : "group.*",
                         random.nextBoolean(),
                         random.nextInt(1000),
@@ -118,10 +118,13 @@ final class RandomChanges {
 
     private Message aclChange() {
         Acl acl = new Acl(
-                new ResourcePattern(ResourceType.TOPIC, random.nextBoolean(), "topic"),
-                Principal.user("user" + random.nextInt(2)),
-                "*",
-                Operation.READ,
+                new ResourcePattern(
+                        random.nextBoolean() ? ResourceType.TOPIC : ResourceType.GROUP,
+                        random.nextBoolean(),
+                        "name" + random.nextInt(2)),
+                new Principal(random.nextBoolean() ? "User" : "Group", "user" + random.nextInt(2)),
+                random.nextBoolean() ? "*" : "10.0.0.0/8",
+                random.nextBoolean() ? Operation.READ : Operation.WRITE,
                 random.nextBoolean());
         return random.nextInt(3) == 0
                 ? AclRecords.added(acl, "link-" + random.nextInt(2))

@@ -1,0 +1,105 @@
+package io.flotilla.broker.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.controller.Controllers;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.classic.GroupState;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterTopicRecord;
+import io.flotilla.wire.message.CopyGroupOffsetsRequest;
+import io.flotilla.wire.message.Message;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class CopiedOffsetsTest {
+    private static final UUID ID = new UUID(7, 7);
+    private static final TopicPartition ORDERS = new TopicPartition("orders", ID, 0);
+
+    private final GroupBed bed = new GroupBed();
+    private final Controllers metadata = Controllers.withBrokers(1);
+
+    @BeforeEach
+    void mirrorOrders() {
+        stage(MirrorStage.MIRRORING);
+        write(new ClusterTopicRecord("orders", ID, List.of(new ClusterTopicRecord.Partition(List.of(0)))));
+        assertThat(copy(5)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void offsetsFollowTheSourceWithoutAnEpochAcrossAFailoverUntilThePromotion() {
+        bed.failOver();
+        assertThat(copy(9)).isEqualTo(ErrorCode.NONE);
+        stage(MirrorStage.OPENING);
+        assertThat(copy(3)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID);
+
+        assertThat(stored().offset()).isEqualTo(9);
+        assertThat(stored().leaderEpoch()).isEqualTo(-1);
+    }
+
+    @Test
+    void aGroupThatCommittedHereIsNotRewoundAfterAFailover() {
+        bed.commit(new CommitCommand(
+                GroupBed.GROUP,
+                new MemberIdentity("", null),
+                -1,
+                -1,
+                false,
+                List.of(new CommitCommand.OffsetToCommit(ORDERS, 20, -1, ""))));
+        bed.failOver();
+
+        assertThat(copy(9)).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+        assertThat(stored().offset()).isEqualTo(20);
+    }
+
+    @Test
+    void aGroupThatHadAMemberTakesNoOffsetsUntilItIsDeleted() {
+        bed.stabilize(bed.client("orders"));
+        assertThat(copy(9)).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+        bed.loop.advance(2 * GroupBed.SESSION_MS);
+        bed.failOver();
+
+        assertThat(bed.state()).isEqualTo(GroupState.EMPTY);
+        assertThat(copy(9)).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+        bed.delete();
+        assertThat(copy(9)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void offsetsExpireOnlyAfterTheMirroringHasEnded() {
+        bed.loop.advance(2 * GroupBed.RETENTION_MS);
+        assertThat(stored().offset()).isEqualTo(5);
+
+        stage(MirrorStage.PROMOTED);
+        bed.loop.advance(2 * GroupBed.CHECK_MS);
+        assertThat(stored()).isNull();
+    }
+
+    private ErrorCode copy(long offset) {
+        var group = new CopyGroupOffsetsRequest.Group(
+                GroupBed.GROUP, List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "")));
+        return bed.ask(machine -> machine.copyOffsets(group));
+    }
+
+    private CommittedOffset stored() {
+        return bed.ask(machine -> machine.fetch(GroupBed.GROUP, List.of(ORDERS), false))
+                .get(0);
+    }
+
+    private void stage(MirrorStage stage) {
+        write(new MirrorTopic(ID, "old", "source", ID, 1, stage, 1, List.of()).toRecord());
+    }
+
+    private void write(Message record) {
+        metadata.run(machine -> new Outcome<>(List.of(RecordType.encode(record)), 0));
+        bed.image = metadata.image();
+    }
+}
