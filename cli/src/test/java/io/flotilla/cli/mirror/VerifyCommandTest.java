@@ -3,11 +3,15 @@ package io.flotilla.cli.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.CommandFixture;
+import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Offsets;
+import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.testing.Await;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DigestMirrorRequest;
 import io.flotilla.wire.message.DigestMirrorResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class VerifyCommandTest extends CommandFixture {
     private static final Map<String, String> SMALL = Map.of("transaction.state.log.num.partitions", "1");
+
+    private static final long EARLIEST_LOCAL = -4;
 
     @TempDir
     Path dir;
@@ -67,6 +73,59 @@ class VerifyCommandTest extends CommandFixture {
             assertThat(out())
                     .contains("offset 0, field value", "the source ends here")
                     .doesNotContain("field key");
+        }
+    }
+
+    @Test
+    void readsATieredMirrorAndACompactedSource() throws Exception {
+        try (OneBroker old = OneBroker.start(dir.resolve("old"), "PLAINTEXT", Map.of("log.cleaner.backoff.ms", "100"));
+                OneBroker fresh = OneBroker.start(
+                        dir.resolve("new"),
+                        "PLAINTEXT",
+                        Map.of(
+                                "mirror.link.old.bootstrap.servers", old.address(),
+                                "remote.log.storage.system.enable", "true",
+                                "remote.storage.url", "file://" + Files.createDirectory(dir.resolve("store")),
+                                "remote.storage.upload.interval.ms", "1000",
+                                "log.retention.check.interval.ms", "200",
+                                "log.cleaner.enable", "false"));
+                KafkaProducer<String, String> producer = producer(old, Map.of("compression.type", "none"));
+                KafkaClient client = KafkaClient.connect(fresh.address(), 15_000)) {
+            source = old;
+            mirror = fresh;
+            assertThat(run(source, "topic create history --partitions 1 --config segment.bytes=20000"))
+                    .isZero();
+            assertThat(run(source, "topic create table --partitions 1 --config cleanup.policy=compact"))
+                    .isZero();
+            for (int i = 0; i < 40; i++) {
+                producer.send(new ProducerRecord<>("history", "key", "x".repeat(4_000)))
+                        .get();
+                producer.send(new ProducerRecord<>("table", "key" + i % 4, "value" + i))
+                        .get();
+            }
+            assertThat(run(mirror, "mirror create old --topics .* --rate 100k"))
+                    .as(err())
+                    .isZero();
+            Await.until("all is copied", () -> run(mirror, "mirror verify old") == 0 && out().contains("80 records"));
+
+            assertThat(run(source, "topic alter table --config max.compaction.lag.ms=100"))
+                    .isZero();
+            assertThat(run(
+                            mirror,
+                            "topic alter history --config remote.storage.enable=true --config local.retention.ms=1"))
+                    .as(err())
+                    .isZero();
+            List<TopicPartition> history = List.of(new TopicPartition("history", 0));
+            Await.until(
+                    "the first records are only in the object store",
+                    () -> new Offsets(client)
+                                    .available(TopicDirectory.covering(client, history), history, EARLIEST_LOCAL)
+                                    .getOrDefault(history.get(0), 0L)
+                            > 0);
+            Await.until(
+                    "the source has compacted",
+                    () -> run(mirror, "mirror verify old --topics table") != 0 || out().contains("only one side"));
+            verify(0, "Compared 44 records in 2 partitions: no difference", "only one side has 36 more");
         }
     }
 
@@ -121,7 +180,7 @@ class VerifyCommandTest extends CommandFixture {
     private static KafkaProducer<String, String> producer(OneBroker cluster, Map<String, Object> settings) {
         Map<String, Object> all = new HashMap<>(settings);
         all.put("bootstrap.servers", cluster.address());
-        all.put("compression.type", "gzip");
+        all.putIfAbsent("compression.type", "gzip");
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The disk space that the mirrors need today, in bytes, without room to grow.
  *
  * @param oneCopy the sum of each partition's largest replica at the source
- * @param total with the source's replication factors, even ones rounded up, and limited by the number of brokers
+ * @param total with a link's replication: the source's, rounded up to an odd number, and limited by the brokers
  * @param perBroker an even share, and at least the largest partition
  */
 public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {

@@ -67,7 +67,7 @@ final class TopicChecks {
                                     factor,
                                     factor,
                                     factor == 2 ? "no failure" : "no more failures than " + (factor - 1)),
-                    "Use %d replicas: set even.replication.factor.policy=round-up before you create the link."
+                    "A link gives them %d replicas, so start that many brokers. For new topics, set even.replication.factor.policy=round-up."
                             .formatted(factor + 1),
                     topic.name());
         }
