@@ -58,8 +58,8 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
     @Override
     public Access<DigestMirrorRequest, DigestMirrorResponse> access() {
         return Access.both(
-                Access.cluster(Operation.DESCRIBE),
-                Access.resource(Operation.READ, ResourceType.TOPIC, DigestMirrorRequest::topic));
+                Access.resource(Operation.READ, ResourceType.TOPIC, DigestMirrorRequest::topic),
+                Access.cluster(Operation.DESCRIBE));
     }
 
     /** A comparison begins with the source's bounds. A line for each page would flood the audit log. */
