@@ -23,6 +23,9 @@ tests:
       - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+2x40}
       - {series: 'flotilla_remote_upload_lag_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
+      - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="stopped"}', values: 1+0x40}
+      - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="source_unavailable"}', values: 2+0x40}
+      - {series: 'flotilla_mirror_lag_seconds{job="flotilla",instance="b1",link="old"}', values: 0+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 7+0x40}
     promql_expr_test:
@@ -45,6 +48,9 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectStoreUnreachable",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaUploadsBehind",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorStopped",severity="warning",job="flotilla",link="old"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorSourceUnavailable",severity="warning",job="flotilla",link="old"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorLag",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCertificateExpires",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSeriesDropped",severity="info",job="flotilla",instance="b1"}'}
 
@@ -71,6 +77,9 @@ tests:
       - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_remote_upload_lag_seconds{job="flotilla",instance="b1"}', values: 60+0x40}
+      - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="stopped"}', values: 0+0x40}
+      - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="source_unavailable"}', values: 0+0x10 2 2 0+0x27}
+      - {series: 'flotilla_mirror_lag_seconds{job="flotilla",instance="b1",link="old"}', values: 0+0x10 900 600 400 1+0x26}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 0+0x40}
     promql_expr_test:

@@ -133,6 +133,30 @@ groups:
           summary: Records have waited more than 15 minutes for their upload
           description: "A restore would lack them. The broker log names the cause; if there is none, the store is too slow."
 
+      - alert: FlotillaMirrorStopped
+        expr: sum by (job, link) (flotilla_mirror_partitions{state="stopped"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Mirror partitions have stopped copying
+          description: "flotilla mirror status says why. Fail over, or delete the topic to copy it again."
+
+      - alert: FlotillaMirrorSourceUnavailable
+        expr: sum by (job, link) (flotilla_mirror_partitions{state="source_unavailable"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A mirror link cannot read from its source
+          description: "flotilla mirror status says why. If the source is lost, fail over."
+
+      - alert: FlotillaMirrorLag
+        expr: max by (job, link) (flotilla_mirror_lag_seconds) > 300
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A mirror is more than 5 minutes behind
+          description: "A failover would lose that much. Unless this is the first copy, resume the link or raise its rate."
+
       - alert: FlotillaCertificateExpires
         expr: (flotilla_tls_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         labels: {severity: warning}

@@ -23,6 +23,9 @@
       @template.ui.prose(text = trouble.text())
     </p>
   @endfor
+  @for(var wait : link.waits().stream().limit(MirrorsPage.MAX_LISTED).toList())
+    <p class="notice info">Promotion of ${wait.name()}: ${wait.reason()}</p>
+  @endfor
   @if(paging.total() > 0)
     <div class="table"><table>
       <thead><tr>
@@ -56,19 +59,19 @@
     <p class="notice">This link has no mirror topics yet.</p>
   @endif
 </section>
-@if(!link.notices().isEmpty())
+@if(!link.omissions().isEmpty())
   <section class="card">
     <header><h2>Not copied by ${link.name()}</h2></header>
     <div class="table"><table>
       <thead><tr><th>Kind</th><th>Name</th><th>Reason</th></tr></thead>
       <tbody>
-      @for(var notice : link.notices().stream().limit(MirrorsPage.MAX_LISTED).toList())
+      @for(var notice : link.omissions().stream().limit(MirrorsPage.MAX_LISTED).toList())
         <tr><td>${notice.kind()}</td><td class="wrap">${notice.name()}</td><td class="wrap">${notice.reason()}</td></tr>
       @endfor
       </tbody>
     </table></div>
   </section>
 @endif
-@if(Math.max(troubles.size(), link.notices().size()) > MirrorsPage.MAX_LISTED)
+@if(Math.max(troubles.size(), link.omissions().size()) > MirrorsPage.MAX_LISTED)
   <p class="muted"><code>flotilla mirror status --json</code> lists all problems and notices.</p>
 @endif

@@ -4,6 +4,7 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.MirrorStatus;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.mirror.Mirrors.Action;
 import io.flotilla.client.mirror.Mirrors.Selection;
@@ -56,19 +57,21 @@ final class FailoverCommand implements Callable<Integer> {
             Selection selection = Selection.ofTopics(topics);
             AlterMirrorResponse plan = mirrors.alter(name, Action.FAIL_OVER, selection, true);
             MirrorCommand.warn(spec, plan);
-            if (plan.topics().isEmpty()) {
-                out.println("No mirror is left to fail over.");
+            // Read first: the failover ends the open transactions, and the leaders forget the source.
+            MirrorStatus before = mirrors.status();
+            List<String> planned = before.unpromoted(plan.topics());
+            if (planned.isEmpty()) {
+                out.println("These topics are promoted already.");
                 return 0;
             }
-            // Read first: the failover ends the open transactions, and the leaders forget the source.
             new StatusFormat(out, System.currentTimeMillis())
-                    .printRisk(mirrors.status().link(name).only(plan.topics()));
+                    .printRisk(before.link(name).only(planned));
             if (!yes) {
                 out.println("Nothing was changed. Add --yes to do it.");
                 return 0;
             }
-            List<String> covered =
-                    mirrors.alter(name, Action.FAIL_OVER, selection, false).topics();
+            List<String> covered = before.unpromoted(
+                    mirrors.alter(name, Action.FAIL_OVER, selection, false).topics());
             String afterwards = "The failover goes on: each partition opens once it has a leader.";
             new PromotionWait(mirrors, name, covered, afterwards)
                     .await(spec.commandLine(), Duration.ofMillis(timeoutMs));

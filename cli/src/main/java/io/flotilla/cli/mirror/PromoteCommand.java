@@ -4,6 +4,7 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.MirrorStatus;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.mirror.Mirrors.Action;
 import io.flotilla.client.mirror.Mirrors.Selection;
@@ -60,26 +61,27 @@ final class PromoteCommand implements Callable<Integer> {
         usage.requirePositive("--timeout-ms", timeoutMs, Integer.MAX_VALUE);
         try (KafkaClient client = cluster.connect()) {
             Mirrors mirrors = new Mirrors(client);
+            MirrorStatus before = mirrors.status();
             Action action = cancel ? Action.CANCEL_PROMOTION : Action.PROMOTE;
             AlterMirrorResponse response = mirrors.alter(name, action, Selection.ofTopics(topics), !yes && !cancel);
             MirrorCommand.warn(spec, response);
-            List<String> covered = response.topics();
+            List<String> covered = before.unpromoted(response.topics());
             if (covered.isEmpty()) {
-                out().println(cancel ? "No promotion is waiting." : "No mirror is left to promote.");
+                out().println(cancel ? "No promotion is waiting." : "These topics are promoted already.");
             } else if (cancel) {
                 out().println("Cancelled the promotion of " + StatusFormat.some(covered));
             } else if (yes) {
                 follow(mirrors, covered);
             } else {
-                preview(mirrors, covered);
+                preview(before, covered);
             }
         }
         return 0;
     }
 
-    private void preview(Mirrors mirrors, List<String> covered) {
+    private void preview(MirrorStatus status, List<String> covered) {
         new StatusFormat(out(), System.currentTimeMillis())
-                .print(List.of(mirrors.status().link(name).only(covered)), false);
+                .print(List.of(status.link(name).only(covered)), false);
         out().printf(
                         "This would promote %s. Each opens for writes, and stops copying for good,"
                                 + " once its source stands still and nothing is missing.%n",

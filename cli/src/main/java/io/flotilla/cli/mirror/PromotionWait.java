@@ -82,7 +82,8 @@ final class PromotionWait {
                         + " `flotilla mirror failover` opens a topic as it is\n" + afterwards);
             }
             if (elapsed.compareTo(timeout) >= 0) {
-                throw new CommandException("--timeout-ms is over, still " + waitingFor(link, left) + "\n" + afterwards);
+                throw new CommandException(
+                        "--timeout-ms is over; " + Escapes.line(waitingFor(link, left)) + "\n" + afterwards);
             }
             line.show(elapsed, 1 - (double) left.size() / topics.size(), waitingFor(link, left));
             Thread.sleep(ProgressLine.POLL.toMillis());
@@ -103,7 +104,7 @@ final class PromotionWait {
         return topic.stage() == MirrorStage.DRAINING && topic.state() == MirrorState.STOPPED;
     }
 
-    static String waitingFor(MirrorLink link, List<MirrorTopic> left) {
+    private static String waitingFor(MirrorLink link, List<MirrorTopic> left) {
         List<MirrorTopic> draining = left.stream()
                 .filter(topic -> topic.stage() != MirrorStage.OPENING)
                 .toList();
@@ -123,9 +124,14 @@ final class PromotionWait {
         long lag = draining.stream()
                 .mapToLong(topic -> Objects.requireNonNullElse(topic.lag(), 0L))
                 .sum();
-        return lag > 0
-                ? "waiting for " + Amounts.count(lag, "record") + " to be copied"
-                : "waiting for the source's producers to stop writing to " + names(draining);
+        if (lag > 0) {
+            return "waiting for " + Amounts.count(lag, "record") + " to be copied";
+        }
+        return link.waits().stream()
+                .filter(wait -> draining.stream().anyMatch(topic -> topic.name().equals(wait.name())))
+                .map(wait -> wait.name() + ": " + wait.reason())
+                .findFirst()
+                .orElse("waiting for the source's producers to stop writing to " + names(draining));
     }
 
     private static String names(List<MirrorTopic> topics) {

@@ -63,10 +63,11 @@ record StatusFormat(PrintWriter out, long nowMs) {
                 .map(topic -> "Lost: the source deleted %s of %s before they were copied"
                         .formatted(Amounts.count(topic.skippedOffsets(), "offset"), topic.name()))
                 .toList());
-        limited(link.notices().stream()
-                .map(notice -> notice.kind().equals("promotion")
-                        ? "Promotion of %s: %s".formatted(notice.name(), notice.reason())
-                        : "Not copied: %s %s: %s".formatted(notice.kind(), notice.name(), notice.reason()))
+        limited(link.waits().stream()
+                .map(wait -> "Promotion of %s: %s".formatted(wait.name(), wait.reason()))
+                .toList());
+        limited(link.omissions().stream()
+                .map(notice -> "Not copied: %s %s: %s".formatted(notice.kind(), notice.name(), notice.reason()))
                 .toList());
     }
 

@@ -126,7 +126,7 @@ class MirrorCommandTest extends CommandFixture {
 
     @Test
     void promoteWaitsUntilTheTopicIsOpen() {
-        reports(link(orders(1, 1, copying(0, 5, 12))), link(orders(3, 1)));
+        reports(link(orders(0, 1)), link(orders(1, 1, copying(0, 5, 12))), link(orders(3, 1)));
 
         assertThat(mirror("promote old --yes")).isZero();
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param coordinated whether the broker that follows the source's topics, groups and ACLs has reported the next four components
  * @param problem why that broker cannot follow them, and what to do
  * @param lastSyncMs when it last did, in milliseconds since 1970
- * @param notices what the link does not copy
+ * @param notices its {@link #waits} and {@link #omissions}
  * @param topics by name
  */
 public record MirrorLink(
@@ -75,6 +75,20 @@ public record MirrorLink(
         return partition.state().label()
                 + (partition.cause() == null ? "" : " (" + partition.cause() + ")")
                 + (problem == null ? "" : ": " + problem);
+    }
+
+    /** Returns what each armed promotion waits for. */
+    public List<Notice> waits() {
+        return notices.stream().filter(MirrorLink::isWait).toList();
+    }
+
+    /** Returns what the link does not copy. */
+    public List<Notice> omissions() {
+        return notices.stream().filter(notice -> !isWait(notice)).toList();
+    }
+
+    private static boolean isWait(Notice notice) {
+        return notice.kind().equals("promotion");
     }
 
     /** Returns the same link with only these topics. */

@@ -70,7 +70,7 @@ public record MirrorPartition(
         if (sourceEnd == null || copiedOffset == null || state == MirrorState.STOPPED) {
             return null;
         }
-        return Math.max(0, sourceEnd - copiedOffset);
+        return Math.max(0, sourceEnd - Math.max(copiedOffset, startOffset == null ? 0 : startOffset));
     }
 
     /** Returns the offsets copied so far. */
