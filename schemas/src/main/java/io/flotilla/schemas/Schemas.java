@@ -5,6 +5,7 @@ import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
+import io.flotilla.schemas.protobuf.ProtobufSchema;
 import io.flotilla.schemas.text.JsonText;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -31,7 +32,7 @@ public final class Schemas {
         return switch (checked.type()) {
             case AVRO -> AvroSchema.parse(checked, limits, strict);
             case JSON -> throw new InvalidSchemaException("JSON Schema is not supported");
-            case PROTOBUF -> throw new InvalidSchemaException("Protobuf is not supported");
+            case PROTOBUF -> ProtobufSchema.parse(checked, limits, strict);
         };
     }
 

@@ -1,0 +1,148 @@
+package io.flotilla.schemas.protobuf;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import com.squareup.wire.schema.Location;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.schemas.model.SchemaSource;
+import io.flotilla.schemas.model.SchemaSource.Reference;
+import io.flotilla.schemas.model.SchemaType;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+
+/**
+ * Links one schema with its imports. As in protoc, an import path names one file for the whole schema: the nearest reference of that name,
+ * else a built-in file.
+ */
+final class Linker {
+    private static final String NEITHER = "the schema is neither .proto text nor a base64 FileDescriptorProto";
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/\\r\\n]++={0,2}");
+
+    private final SchemaLimits limits;
+    private final Map<String, SchemaSource> references = new HashMap<>();
+    private final Map<String, FileDescriptor> linked = new HashMap<>();
+    private final Set<String> started = new HashSet<>();
+
+    Linker(List<Reference> direct, SchemaLimits limits) {
+        this.limits = limits;
+        Set<SchemaSource> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        Queue<Reference> queue = new ArrayDeque<>(direct);
+        for (Reference reference = queue.poll(); reference != null; reference = queue.poll()) {
+            references.putIfAbsent(reference.name(), reference.source());
+            if (seen.add(reference.source())) {
+                queue.addAll(reference.source().references());
+            }
+            if (references.size() > limits.maxReferences()) {
+                throw new Mistake("a schema may refer to at most " + limits.maxReferences() + " others");
+            }
+        }
+    }
+
+    static boolean isDescriptor(String text) {
+        return BASE64.matcher(text.strip()).matches();
+    }
+
+    /** Takes {@code .proto} text or a base64 descriptor. */
+    FileDescriptor link(String name, String text, boolean strict) {
+        if (text.length() > limits.maxTextChars()) {
+            throw new Mistake("the schema has " + text.length() + " characters; the limit is " + limits.maxTextChars());
+        }
+        String content = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        if (content.isBlank()) {
+            throw new Mistake("the schema is empty");
+        }
+        return isDescriptor(content) ? linkDescriptor(name, content, strict) : linkText(name, content, strict);
+    }
+
+    private FileDescriptor linkText(String name, String text, boolean strict) {
+        DescriptorBuilder builder = new DescriptorBuilder(ProtoText.parse(text, limits.maxDepth()), limits.maxDepth());
+        BiFunction<String, String, Mistake> mistake = (element, reason) -> {
+            Location location = builder.location(element);
+            return location == null
+                    ? new Mistake(element + ": " + reason)
+                    : new Mistake(location, element + ": " + reason);
+        };
+        FileDescriptor draft = build(builder.build(name, null), mistake);
+        FileDescriptor file = build(builder.build(name, new Symbols(draft)), mistake);
+        DescriptorRules.check(file, strict, mistake);
+        return file;
+    }
+
+    private FileDescriptor linkDescriptor(String name, String base64, boolean strict) {
+        FileDescriptorProto proto;
+        try {
+            proto = FileDescriptorProto.parseFrom(Base64.getMimeDecoder().decode(base64));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw new Mistake(NEITHER);
+        }
+        if (proto.hasEdition() || !List.of("", "proto2", "proto3").contains(proto.getSyntax())) {
+            throw new Mistake(ProtoText.NO_EDITIONS);
+        }
+        if (proto.toBuilder()
+                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                        .build()
+                        .getSerializedSize()
+                == 0) {
+            throw new Mistake(NEITHER);
+        }
+        BiFunction<String, String, Mistake> mistake = (element, reason) -> new Mistake(element + ": " + reason);
+        FileDescriptor file =
+                build(proto.toBuilder().setName(name).clearSourceCodeInfo().build(), mistake);
+        DescriptorRules.check(file, strict, mistake);
+        return file;
+    }
+
+    private FileDescriptor build(FileDescriptorProto proto, BiFunction<String, String, Mistake> mistake) {
+        DescriptorRules.checkNames(proto);
+        FileDescriptor[] imports =
+                proto.getDependencyList().stream().map(this::imported).toArray(FileDescriptor[]::new);
+        try {
+            return FileDescriptor.buildFrom(proto, imports);
+        } catch (DescriptorValidationException e) {
+            throw mistake.apply(e.getProblemSymbolName(), e.getDescription());
+        } catch (RuntimeException e) {
+            // protobuf-java expects descriptors that protoc has checked.
+            throw new Mistake("the schema is malformed: " + Mistake.reason(e));
+        }
+    }
+
+    private FileDescriptor imported(String path) {
+        FileDescriptor file = linked.get(path);
+        if (file != null) {
+            return file;
+        }
+        SchemaSource source = references.get(path);
+        if (source == null) {
+            file = BuiltInImports.find(path);
+            if (file == null) {
+                throw new Mistake("import \"" + path
+                        + "\" is not built in; register that file, and add a reference of that name");
+            }
+        } else if (source.type() != SchemaType.PROTOBUF) {
+            throw new Mistake("reference \"" + path + "\" is " + source.type() + ", not PROTOBUF");
+        } else if (!started.add(path)) {
+            throw new Mistake("\"" + path + "\" imports itself");
+        } else {
+            try {
+                file = link(path, source.text(), false);
+            } catch (Mistake e) {
+                throw new Mistake("in \"" + path + "\": " + Mistake.reason(e));
+            }
+        }
+        linked.put(path, file);
+        return file;
+    }
+}

@@ -1,0 +1,178 @@
+package io.flotilla.schemas.protobuf;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat.TypeRegistry;
+import io.flotilla.schemas.model.Incompatibility;
+import io.flotilla.schemas.model.InvalidDataException;
+import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.schemas.model.Schema;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.schemas.model.SchemaSource;
+import io.flotilla.schemas.model.SchemaType;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A proto2 or proto3 file with its imports. Immutable and thread-safe. */
+public final class ProtobufSchema implements Schema {
+    /** A registered schema has no file name; clients use this one. */
+    private static final String FILE_NAME = "default";
+
+    private final FileDescriptor file;
+    private final SchemaLimits limits;
+    private final String text;
+    private final TypeRegistry types;
+    private final JsonMapping json;
+
+    private ProtobufSchema(FileDescriptor file, SchemaLimits limits) {
+        this.file = file;
+        this.limits = limits;
+        this.text = ProtoPrinter.print(file, limits.maxTextChars());
+        this.types = TypeRegistry.newBuilder().add(file.getMessageTypes()).build();
+        this.json = new JsonMapping(types, limits);
+    }
+
+    /** Parses {@code .proto} text or a base64 {@code FileDescriptorProto}. Both forms of one schema have the same {@link #text}. */
+    public static ProtobufSchema parse(SchemaSource source, SchemaLimits limits) throws InvalidSchemaException {
+        return parse(source, limits, true);
+    }
+
+    /** Unless {@code strict}, accepts mistakes that do not affect data, such as the use of a reserved number. */
+    public static ProtobufSchema parse(SchemaSource source, SchemaLimits limits, boolean strict)
+            throws InvalidSchemaException {
+        try {
+            Linker linker = new Linker(source.references(), limits);
+            FileDescriptor sent = linker.link(FILE_NAME, source.text(), strict);
+            String printed = ProtoPrinter.print(sent, limits.maxTextChars());
+            return new ProtobufSchema(printed.equals(source.text()) ? sent : reparse(linker, printed), limits);
+        } catch (Mistake e) {
+            throw new InvalidSchemaException(Mistake.reason(e));
+        }
+    }
+
+    /** A registry stores the printed text, so that must parse, and is what this schema has to behave like. */
+    private static FileDescriptor reparse(Linker linker, String printed) {
+        try {
+            return linker.link(FILE_NAME, printed, false);
+        } catch (Mistake e) {
+            throw new Mistake("the schema is not supported in its printed .proto form: " + Mistake.reason(e));
+        }
+    }
+
+    /** Returns the base64 {@code FileDescriptorProto}, without its imports' content. */
+    public String serialized() {
+        return Base64.getEncoder().encodeToString(file.toProto().toByteArray());
+    }
+
+    FileDescriptor descriptor() {
+        return file;
+    }
+
+    @Override
+    public SchemaType type() {
+        return SchemaType.PROTOBUF;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    @Override
+    public String normalizedText() {
+        return ProtoPrinter.printNormalized(file);
+    }
+
+    @Override
+    public @Nullable String name() {
+        return file.getMessageTypes().isEmpty()
+                ? null
+                : file.getMessageTypes().get(0).getFullName();
+    }
+
+    @Override
+    public List<Incompatibility> problemsReading(Schema writer) {
+        if (!(writer instanceof ProtobufSchema other)) {
+            throw new IllegalArgumentException("The writer's schema is " + writer.type() + ", not PROTOBUF");
+        }
+        return ProtobufCompatibility.problems(file, other.file);
+    }
+
+    @Override
+    public String decode(ByteBuffer payload) throws InvalidDataException {
+        if (check(payload) > limits.maxDecodedChars()) {
+            throw new InvalidDataException(
+                    "the payload has too many values to decode within " + limits.maxDecodedChars() + " characters");
+        }
+        CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+        in.setRecursionLimit(limits.maxDepth());
+        Descriptor type = MessageIndexes.read(in, file);
+        try {
+            return json.print(DynamicMessage.newBuilder(type).mergeFrom(in).buildPartial());
+        } catch (IOException e) {
+            throw new InvalidDataException("message " + type.getFullName() + ": " + Mistake.reason(e));
+        }
+    }
+
+    @Override
+    public void validate(ByteBuffer payload) throws InvalidDataException {
+        check(payload);
+    }
+
+    private long check(ByteBuffer payload) throws InvalidDataException {
+        CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+        return PayloadCheck.check(in, MessageIndexes.read(in, file), types, limits.maxDepth());
+    }
+
+    @Override
+    public byte[] encode(String value, @Nullable String message) throws InvalidDataException {
+        Descriptor type = message(message);
+        Message parsed = json.parse(value, type);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            MessageIndexes.write(type, out);
+            parsed.writeTo(out);
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        byte[] payload = bytes.toByteArray();
+        check(ByteBuffer.wrap(payload));
+        return payload;
+    }
+
+    /** Finds a message of this file by its full name, or by its name within the package. */
+    private Descriptor message(@Nullable String name) throws InvalidDataException {
+        List<Descriptor> all = new ArrayList<>(file.getMessageTypes());
+        for (int i = 0; i < all.size(); i++) {
+            Descriptor type = all.get(i);
+            String full = type.getFullName();
+            if (name == null
+                    || full.equals(name)
+                    || ("." + full).equals(name)
+                    || full.equals(file.getPackage() + "." + name)) {
+                return type;
+            }
+            type.getNestedTypes().stream()
+                    .filter(nested -> !nested.getOptions().getMapEntry())
+                    .forEach(all::add);
+        }
+        throw new InvalidDataException(
+                all.isEmpty()
+                        ? "the schema declares no message"
+                        : Mistake.shorten("the schema has no message " + name + "; it has "
+                                + all.stream().map(Descriptor::getFullName).collect(Collectors.joining(", "))));
+    }
+}
