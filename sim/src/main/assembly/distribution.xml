@@ -82,6 +82,7 @@
         <include>Dockerfile</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
+        <include>NOTICE</include>
         <include>README.md</include>
       </includes>
     </fileSet>

@@ -14,6 +14,8 @@ public final class Fuzz {
     private static final Map<String, String> TARGETS = Map.of(
             "requests", "io.flotilla.fuzz.RequestFuzzer",
             "batches", "io.flotilla.fuzz.BatchFuzzer",
+            "protobuf-schemas", "io.flotilla.fuzz.ProtobufSchemaFuzzer",
+            "protobuf-payloads", "io.flotilla.fuzz.ProtobufPayloadFuzzer",
             "sasl", "io.flotilla.broker.security.authn.SaslFuzzer",
             "peers", "io.flotilla.broker.replica.PeerFrameFuzzer",
             "properties", "io.flotilla.broker.config.PropertiesFuzzer");
