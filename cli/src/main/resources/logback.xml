@@ -6,6 +6,8 @@
     </encoder>
   </appender>
   <logger name="io.netty" level="WARN"/>
+  <!-- Avro logs a stack trace for each odd logical type in a user's schema. -->
+  <logger name="org.apache.avro" level="ERROR"/>
   <root level="${flotilla.log.level:-INFO}">
     <appender-ref ref="console"/>
   </root>

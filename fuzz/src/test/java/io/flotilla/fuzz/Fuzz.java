@@ -16,6 +16,7 @@ public final class Fuzz {
             "batches", "io.flotilla.fuzz.BatchFuzzer",
             "protobuf-schemas", "io.flotilla.fuzz.ProtobufSchemaFuzzer",
             "protobuf-payloads", "io.flotilla.fuzz.ProtobufPayloadFuzzer",
+            "avro-json", "io.flotilla.fuzz.AvroAndJsonFuzzer",
             "sasl", "io.flotilla.broker.security.authn.SaslFuzzer",
             "peers", "io.flotilla.broker.replica.PeerFrameFuzzer",
             "properties", "io.flotilla.broker.config.PropertiesFuzzer");

@@ -1,6 +1,7 @@
 package io.flotilla.schemas;
 
 import io.flotilla.schemas.avro.AvroSchema;
+import io.flotilla.schemas.json.JsonSchema;
 import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaLimits;
@@ -31,8 +32,8 @@ public final class Schemas {
         SchemaSource checked = checked(source, limits, new IdentityHashMap<>());
         return switch (checked.type()) {
             case AVRO -> AvroSchema.parse(checked, limits, strict);
-            case JSON -> throw new InvalidSchemaException("JSON Schema is not supported");
             case PROTOBUF -> ProtobufSchema.parse(checked, limits, strict);
+            case JSON -> JsonSchema.parse(checked, limits, strict);
         };
     }
 

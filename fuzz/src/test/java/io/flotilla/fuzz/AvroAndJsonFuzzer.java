@@ -1,0 +1,59 @@
+package io.flotilla.fuzz;
+
+import io.flotilla.schemas.Schemas;
+import io.flotilla.schemas.model.InvalidDataException;
+import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.schemas.model.Schema;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.schemas.model.SchemaSource;
+import io.flotilla.schemas.model.SchemaType;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An input is a schema, a line break and a payload. Each is refused with a reason or works, and a printed schema prints the same again. */
+public final class AvroAndJsonFuzzer {
+    private AvroAndJsonFuzzer() {}
+
+    public static List<byte[]> seeds() {
+        return Stream.of(
+                        "{'type':'record','name':'R','fields':[{'name':'a','type':['null','R','string'],'default':null}]}\n\2\4\2a",
+                        "{'type':'map','values':['double',{'type':'long','logicalType':'timestamp-millis'}]}\n\2\2a\2\2\0",
+                        "{'type':'array','items':{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}}\n[1.5]",
+                        "{'properties':{'a':{'$ref':'#'},'b':{'pattern':'^(?=a)[a-z]{1,3}$'}},'anyOf':[{'multipleOf':2},{'enum':[1]}]}\n{'a':{'b':'a'}}")
+                .map(seed -> seed.replace('\'', '"').getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
+    }
+
+    public static void fuzzerTestOneInput(byte[] input) throws InvalidSchemaException {
+        String[] parts = new String(input, StandardCharsets.ISO_8859_1).split("\n", 2);
+        String payload = parts[parts.length - 1];
+        for (SchemaType type : List.of(SchemaType.AVRO, SchemaType.JSON)) {
+            Schema schema;
+            try {
+                schema = Schemas.parse(new SchemaSource(type, parts[0]), SchemaLimits.DEFAULT);
+            } catch (InvalidSchemaException refused) {
+                continue;
+            }
+            Schema again = Schemas.parseStored(new SchemaSource(type, schema.text()), SchemaLimits.DEFAULT);
+            Fuzz.check(again.text().equals(schema.text()), "printing is not a fixed point");
+            schema.problemsReading(again);
+            use(schema, payload);
+        }
+    }
+
+    private static void use(Schema schema, String payload) {
+        String json;
+        try {
+            json = schema.decode(ByteBuffer.wrap(payload.getBytes(StandardCharsets.ISO_8859_1)));
+        } catch (InvalidDataException refused) {
+            json = payload;
+        }
+        try {
+            schema.validate(ByteBuffer.wrap(schema.encode(json, null)));
+        } catch (InvalidDataException refused) {
+            Fuzz.check(refused.getMessage() != null, "a refusal has no reason");
+        }
+    }
+}

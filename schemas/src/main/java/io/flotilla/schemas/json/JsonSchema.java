@@ -1,0 +1,125 @@
+package io.flotilla.schemas.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flotilla.schemas.model.Incompatibility;
+import io.flotilla.schemas.model.InvalidDataException;
+import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.schemas.model.Schema;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.schemas.model.SchemaSource;
+import io.flotilla.schemas.model.SchemaType;
+import io.flotilla.schemas.text.JsonText;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A JSON Schema of draft 4 to 2020-12. A payload is JSON in UTF-8; {@link #decode} also shows one that does not fit the schema. */
+public final class JsonSchema implements Schema {
+    private static final int FREE_STEPS = 500_000;
+    private static final int STEPS_PER_CHAR = 50;
+
+    private final SchemaGraph graph;
+    private final String text;
+    private final SchemaLimits limits;
+
+    private JsonSchema(SchemaGraph graph, SchemaLimits limits) {
+        this.graph = graph;
+        this.text = graph.root.json.toString();
+        this.limits = limits;
+    }
+
+    /**
+     * Parses a source whose size and references the caller has checked.
+     *
+     * @param strict whether to refuse a schema that breaks its meta-schema, or has a reference or pattern that cannot work
+     */
+    public static JsonSchema parse(SchemaSource source, SchemaLimits limits, boolean strict)
+            throws InvalidSchemaException {
+        SchemaGraph graph = new SchemaGraph(source, limits, strict);
+        if (strict) {
+            try {
+                check(
+                        MetaSchemas.of(graph.root.draft),
+                        graph.root.json,
+                        source.text().length());
+            } catch (InvalidDataException e) {
+                throw new InvalidSchemaException("Invalid JSON Schema: " + e.getMessage());
+            }
+        }
+        return new JsonSchema(graph, limits);
+    }
+
+    private static void check(SchemaGraph graph, JsonNode value, int chars) throws InvalidDataException {
+        List<String> mistakes;
+        try {
+            mistakes = Validation.mistakes(
+                    graph, graph.root, value, new Budget(FREE_STEPS + (long) STEPS_PER_CHAR * chars));
+        } catch (Budget.Exhausted e) {
+            throw new InvalidDataException("Cannot validate the value: " + e.getMessage());
+        }
+        if (!mistakes.isEmpty()) {
+            throw new InvalidDataException(String.join("; ", mistakes));
+        }
+    }
+
+    @Override
+    public SchemaType type() {
+        return SchemaType.JSON;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    @Override
+    public String normalizedText() {
+        return JsonText.sorted(graph.root.json).toString();
+    }
+
+    @Override
+    public @Nullable String name() {
+        return graph.root.json.path("title").textValue();
+    }
+
+    @Override
+    public List<Incompatibility> problemsReading(Schema writer) {
+        return Comparison.problems(graph, ((JsonSchema) writer).graph);
+    }
+
+    @Override
+    public String decode(ByteBuffer payload) throws InvalidDataException {
+        return read(payload).toString();
+    }
+
+    @Override
+    public void validate(ByteBuffer payload) throws InvalidDataException {
+        check(graph, read(payload), payload.remaining());
+    }
+
+    @Override
+    public byte[] encode(String json, @Nullable String message) throws InvalidDataException {
+        JsonNode value = JsonText.readData(json, limits.maxDepth());
+        check(graph, value, json.length());
+        return value.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private JsonNode read(ByteBuffer payload) throws InvalidDataException {
+        if (payload.remaining() > limits.maxDecodedChars()) {
+            throw new InvalidDataException(
+                    "The JSON has " + payload.remaining() + " bytes; the limit is " + limits.maxDecodedChars());
+        }
+        try {
+            return JsonText.readData(
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(payload.duplicate())
+                            .toString(),
+                    limits.maxDepth());
+        } catch (CharacterCodingException e) {
+            throw new InvalidDataException("The payload is not UTF-8");
+        }
+    }
+}
