@@ -49,6 +49,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.request.HandlerTable;
+import io.flotilla.broker.statelog.StateLogComponent;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -107,7 +108,11 @@ public final class Broker {
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
         this.addresses = new PeerAddresses(config, parts.peers(), parts.metadata(), parts.incarnation());
         this.registration = new Registration(
-                config, parts, addresses, why -> giveUp("The cluster refused its registration: " + why));
+                config,
+                parts,
+                addresses,
+                components.servesSchemas(),
+                why -> giveUp("The cluster refused its registration: " + why));
         this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
         parts.install(components);
@@ -145,8 +150,9 @@ public final class Broker {
         MirrorComponent mirrors = new MirrorComponent(parts, links.reports());
         all.add(mirrors);
         all.add(new MirrorVerifyComponent(parts));
+        all.add(new StateLogComponent());
         all.add(new MetricsComponent(parts, groups, shareState.offsets(), mirrors.series()));
-        all.addAll(optional.create(parts));
+        all.addAll(optional.create(parts, authentication.authenticators()));
         all.add(listener);
         return all;
     }

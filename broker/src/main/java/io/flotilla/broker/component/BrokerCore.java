@@ -1,15 +1,21 @@
 package io.flotilla.broker.component;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.audit.AuditEvent;
+import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
+import java.io.IOException;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,6 +36,21 @@ public interface BrokerCore {
 
     /** The newest cluster metadata here. Until {@link Component#metadataLoaded} it may lack what exists. */
     MetadataImage image();
+
+    /** Completes once {@link #image} has all metadata that was committed before this call; fails if that takes too long. */
+    CompletableFuture<Void> refreshImage();
+
+    /** How one of this broker's listeners for clients authenticates them. From {@link Component#start} on. */
+    Authenticator authenticator(ListenerSettings listener);
+
+    /** Loads the key and certificates of a listener. Blocks, unlike the other methods. */
+    ListenerTls tls(ListenerSettings listener) throws IOException;
+
+    /** What the ACLs allow a caller; its denials go to the audit log. Reliable from {@link Component#metadataLoaded} on. */
+    Permissions permissions(AuditEvent.Caller caller);
+
+    /** Records an event in the audit log, and a change in the broker's log too. */
+    void audit(AuditEvent event);
 
     /** The id of the broker that last announced that it leads the partition; empty if none has, or it has resigned. */
     OptionalInt leader(PartitionId partition);

@@ -27,6 +27,11 @@ public interface Component {
         return List.of();
     }
 
+    /** Whether this is the schema registry. Every broker then protects its topic from clients. Called once, before {@link #start}. */
+    default boolean servesSchemas() {
+        return false;
+    }
+
     /** The listeners for a replica that the broker is opening; this is how a coordinator attaches to its partitions. Any thread. */
     default List<ReplicaListener> replicaListeners(LogId log) {
         return List.of();

@@ -16,8 +16,8 @@ public interface ComponentProvider {
                 .toList();
     }
 
-    /** The switch of the feature; one of the module's {@link io.flotilla.broker.config.properties.PropertyProvider properties}. */
-    Property<Boolean> enabledBy();
+    /** The switch of the feature, which is off while unset or false; one of the module's {@link io.flotilla.broker.config.properties.PropertyProvider properties}. */
+    Property<?> enabledBy();
 
     /**
      * Builds the component without starting it. Called only if the switch is on. An exception's message tells the operator why the

@@ -42,6 +42,11 @@ public final class Components implements Component {
     }
 
     @Override
+    public boolean servesSchemas() {
+        return all.stream().anyMatch(Component::servesSchemas);
+    }
+
+    @Override
     public List<ReplicaListener> replicaListeners(LogId log) {
         return all.stream()
                 .flatMap(component -> component.replicaListeners(log).stream())

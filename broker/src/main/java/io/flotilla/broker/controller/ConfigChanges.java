@@ -10,6 +10,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
@@ -118,6 +119,7 @@ final class ConfigChanges {
             switch (resource.type()) {
                 case ConfigResource.TOPIC -> {
                     ConfigRules.checkTopic(after, layers);
+                    checkSchemasTopic(resource.name(), before, after);
                     new TieringRules(layers, state.features).check(resource.name(), before, after);
                 }
                 case ConfigResource.GROUP -> {
@@ -135,6 +137,15 @@ final class ConfigChanges {
             return null;
         } catch (Refusal refusal) {
             return refusal;
+        }
+    }
+
+    private void checkSchemasTopic(String name, SortedMap<String, String> before, SortedMap<String, String> after) {
+        if (SchemasTopic.isReserved(name, state.featureSupport.values())
+                && SchemasTopic.isCompacted(before)
+                && !SchemasTopic.isCompacted(after)) {
+            throw new Refusal(
+                    ErrorCode.INVALID_CONFIG, SchemasTopic.RESERVED + ", and must keep cleanup.policy=compact");
         }
     }
 

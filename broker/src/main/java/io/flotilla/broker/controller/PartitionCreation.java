@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.MirrorStage;
 import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.quota.MutationQuota;
@@ -82,6 +83,9 @@ final class PartitionCreation {
             throw new Refusal(
                     ErrorCode.INVALID_PARTITIONS,
                     "The number of partitions of the internal topic '" + existing.name() + "' cannot change");
+        }
+        if (SchemasTopic.isReserved(existing, state.featureSupport.values())) {
+            throw new Refusal(ErrorCode.INVALID_PARTITIONS, SchemasTopic.RESERVED + ", and must keep one partition");
         }
         if (topic.count() <= existing.partitions()) {
             throw new Refusal(

@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.quota.MutationQuota;
@@ -105,6 +106,13 @@ final class TopicCreation {
                     new NewSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), Map.of(), configs);
             settings.requireReadable(state.features);
             List<List<Integer>> replicas = topic.assignments().isEmpty() ? placed(topic) : assigned(topic);
+            // Otherwise a consumer that asks for the topic too early could create one that the registry cannot use.
+            if (SchemasTopic.isReserved(topic.name(), state.featureSupport.values())
+                    && (replicas.size() != 1 || !SchemasTopic.isCompacted(configs))) {
+                throw new Refusal(
+                        ErrorCode.POLICY_VIOLATION,
+                        SchemasTopic.RESERVED + ", and needs one partition and cleanup.policy=compact");
+            }
             if (!validateOnly) {
                 Refusal.unlessWithin(quota, replicas.size());
             }

@@ -8,7 +8,9 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Operation;
@@ -107,6 +109,12 @@ final class TopicDeletion {
                     : new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + name + "' does not exist");
         }
         require(Operation.DELETE, topic.name());
+        // The source still has the schemas of a mirror.
+        MirrorTopic mirror = state.mirrors.topic(topic.id());
+        if (SchemasTopic.isReserved(topic, state.featureSupport.values())
+                && (mirror == null || !mirror.stage().copies())) {
+            throw new Refusal(ErrorCode.POLICY_VIOLATION, SchemasTopic.RESERVED + ", and cannot be deleted");
+        }
         return topic;
     }
 

@@ -41,6 +41,7 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
 import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.broker.request.Gatekeeper;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.UpToDateHandler;
@@ -326,6 +327,10 @@ public final class BrokerParts {
     /** Where to record failed logins. The dispatcher records denials and changes. */
     public AuditLog audit() {
         return authorization.audit();
+    }
+
+    Gatekeeper gatekeeper() {
+        return authorization.gatekeeper();
     }
 
     public Component authorization() {

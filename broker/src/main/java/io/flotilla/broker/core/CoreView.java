@@ -2,16 +2,23 @@ package io.flotilla.broker.core;
 
 import io.flotilla.broker.component.BrokerCore;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.audit.AuditEvent;
+import io.flotilla.broker.security.authn.Authenticator;
+import io.flotilla.broker.security.authn.Authenticators;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -22,8 +29,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class CoreView implements BrokerCore {
     private final BrokerParts parts;
+    private final Authenticators authenticators;
 
-    public CoreView(BrokerParts parts) {
+    public CoreView(BrokerParts parts, Authenticators authenticators) {
+        this.authenticators = authenticators;
         this.parts = parts;
     }
 
@@ -50,6 +59,31 @@ public final class CoreView implements BrokerCore {
     @Override
     public MetadataImage image() {
         return parts.metadata().image();
+    }
+
+    @Override
+    public CompletableFuture<Void> refreshImage() {
+        return parts.assignments().refreshed();
+    }
+
+    @Override
+    public Authenticator authenticator(ListenerSettings listener) {
+        return authenticators.open(listener);
+    }
+
+    @Override
+    public ListenerTls tls(ListenerSettings listener) throws IOException {
+        return new ListenerTls(listener, parts.environment().files(), clock(), true);
+    }
+
+    @Override
+    public Permissions permissions(AuditEvent.Caller caller) {
+        return parts.gatekeeper().permissions(caller);
+    }
+
+    @Override
+    public void audit(AuditEvent event) {
+        parts.gatekeeper().record(event);
     }
 
     @Override

@@ -26,12 +26,18 @@ public final class Registration {
     private int unledLooks;
 
     /** @param onRefusal hears why the cluster does not take this broker */
-    public Registration(BrokerConfig config, BrokerParts parts, PeerAddresses addresses, Consumer<String> onRefusal) {
+    public Registration(
+            BrokerConfig config,
+            BrokerParts parts,
+            PeerAddresses addresses,
+            boolean servesSchemas,
+            Consumer<String> onRefusal) {
         this.addresses = addresses;
         this.config = config;
         this.parts = parts;
         this.onRefusal = onRefusal;
-        this.support = FeatureSupport.ofThisRelease(!config.get(BrokerProperties.FEATURE_AUTO_UPGRADE));
+        FeatureSupport release = FeatureSupport.ofThisRelease(!config.get(BrokerProperties.FEATURE_AUTO_UPGRADE));
+        this.support = servesSchemas ? release.servingSchemas() : release;
     }
 
     /** Asks until there is an answer; completes with the id of the cluster. */

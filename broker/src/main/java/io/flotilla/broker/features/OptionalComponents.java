@@ -4,6 +4,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.component.ComponentProvider;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.core.CoreView;
+import io.flotilla.broker.security.authn.Authenticators;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -22,14 +23,15 @@ public record OptionalComponents(boolean http, List<ComponentProvider> providers
     }
 
     /** Builds those that are on, in the order of starting. */
-    public List<Component> create(BrokerParts parts) {
+    public List<Component> create(BrokerParts parts, Authenticators authenticators) {
         List<Component> components = new ArrayList<>();
         if (http) {
             components.add(new HttpComponent(parts));
         }
         for (ComponentProvider provider : providers) {
-            if (Boolean.TRUE.equals(parts.config().get(provider.enabledBy()))) {
-                components.add(provider.create(new CoreView(parts)));
+            Object setting = parts.config().get(provider.enabledBy());
+            if (setting != null && !setting.equals(false)) {
+                components.add(provider.create(new CoreView(parts, authenticators)));
             }
         }
         return components;

@@ -19,6 +19,9 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
     /** The support of a broker from before feature levels, and of any broker whose registration such a broker recorded. */
     public static final FeatureSupport NONE = new FeatureSupport(TreePMap.empty(), false);
 
+    /** Listed among the features, but never finalized: it says that the broker serves the schema registry. */
+    private static final String SCHEMA_REGISTRY = "schema.registry";
+
     public FeatureSupport {
         highestLevels = TreePMap.fromSortedMap(highestLevels);
     }
@@ -48,6 +51,15 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
             levels = levels.plus(feature.name(), (int) feature.highestLevel());
         }
         return new FeatureSupport(levels, record.holdsLevels());
+    }
+
+    /** Returns this support for a broker that serves the schema registry. */
+    public FeatureSupport servingSchemas() {
+        return new FeatureSupport(TreePMap.fromSortedMap(highestLevels).plus(SCHEMA_REGISTRY, 1), holdsLevels);
+    }
+
+    public boolean servesSchemas() {
+        return highestLevels.containsKey(SCHEMA_REGISTRY);
     }
 
     /** Returns the highest level of a feature that the broker supports. */

@@ -112,6 +112,11 @@ public final class MetadataImage {
         return featureSupport.getOrDefault(brokerId, FeatureSupport.NONE);
     }
 
+    /** Whether a topic belongs to the schema registry, so that clients may only read it. */
+    public boolean isReserved(TopicInfo topic) {
+        return topic.name().equals(TopicNames.SCHEMAS) && SchemasTopic.isReserved(topic, featureSupport.values());
+    }
+
     /** The brokers that vote in the metadata group; empty before the first broker has registered. */
     public List<Integer> metadataVoters() {
         return metadataVoters;

@@ -8,6 +8,9 @@ public final class TopicNames {
     public static final String TRANSACTION_STATE = "__transaction_state";
     /** The topic that holds the state of share partitions. */
     public static final String SHARE_GROUP_STATE = "__share_group_state";
+    /** The topic of the schema registry; an ordinary one while that is off. See {@link SchemasTopic}. */
+    public static final String SCHEMAS = "_schemas";
+
     /** The name Kafka gives the metadata log; no topic may have it. */
     public static final String CLUSTER_METADATA = "__cluster_metadata";
 

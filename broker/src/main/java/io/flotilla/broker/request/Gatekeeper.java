@@ -33,6 +33,20 @@ public final class Gatekeeper {
         this.audits = !audit.equals(AuditLog.OFF);
     }
 
+    /** Returns the rights of a caller that comes by another protocol than Kafka's. */
+    public Permissions permissions(AuditEvent.Caller caller) {
+        return new Permissions(
+                authorizer,
+                caller.principal(),
+                caller.address(),
+                (operation, type, name) -> audit.record(new AuditEvent.Denied(caller, operation, type, name)));
+    }
+
+    /** Records what such a caller did. */
+    public void record(AuditEvent event) {
+        audit.record(event);
+    }
+
     /** Whether the request must wait for the ACLs to load. */
     boolean isTooEarly(Access<?, ?> access, Principal principal) {
         return authorizer != null && !authorizer.isLoaded() && !access.isOpen() && !authorizer.isSuperUser(principal);

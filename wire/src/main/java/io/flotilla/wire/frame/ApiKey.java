@@ -14,6 +14,7 @@ import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.Api;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
+import io.flotilla.wire.message.AppendStateLogRequest;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
@@ -77,6 +78,7 @@ import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
 import io.flotilla.wire.message.ReadShareStateRequest;
+import io.flotilla.wire.message.ReadStateLogRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
@@ -206,7 +208,9 @@ public enum ApiKey {
     ALTER_MIRROR(AlterMirrorRequest.API),
     DESCRIBE_MIRRORS(DescribeMirrorsRequest.API),
     DIGEST_MIRROR(DigestMirrorRequest.API),
-    COPY_GROUP_OFFSETS(CopyGroupOffsetsRequest.API);
+    COPY_GROUP_OFFSETS(CopyGroupOffsetsRequest.API),
+    READ_STATE_LOG(ReadStateLogRequest.API),
+    APPEND_STATE_LOG(AppendStateLogRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

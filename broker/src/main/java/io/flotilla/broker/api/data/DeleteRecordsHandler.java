@@ -59,7 +59,7 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
             TopicInfo topic, DeleteRecordsRequest.Partition asked, long deadlineNanos) {
         Partitions.Found found = partitions.find(topic, false, asked.partitionIndex());
         ErrorCode refusal = found.error();
-        if (topic != null && topic.internal()) {
+        if (topic != null && (topic.internal() || partitions.image().isReserved(topic))) {
             refusal = ErrorCode.INVALID_TOPIC_EXCEPTION;
         } else if (refusal == ErrorCode.NONE && isOnlyCompacted(found.replica().config())) {
             refusal = ErrorCode.POLICY_VIOLATION;

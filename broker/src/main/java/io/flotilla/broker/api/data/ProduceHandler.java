@@ -3,6 +3,7 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
@@ -85,7 +86,16 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             boolean forbidden = info != null
                     && info.internal()
                     && (request.transactionalId() != null || !ADMIN_CLIENT_ID.equals(context.clientId()));
+            boolean reserved = allowed && info != null && image.isReserved(info);
             for (ProduceRequest.Partition partition : topic.partitionData()) {
+                if (reserved) {
+                    answers.set(
+                            slot++,
+                            null,
+                            ProduceResult.failed(
+                                    ErrorCode.INVALID_TOPIC_EXCEPTION, SchemasTopic.RESERVED + "; use its REST API"));
+                    continue;
+                }
                 Partitions.Found found = !allowed
                         ? Partitions.Found.DENIED
                         : forbidden

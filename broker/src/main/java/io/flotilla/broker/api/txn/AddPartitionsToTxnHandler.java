@@ -3,6 +3,7 @@ package io.flotilla.broker.api.txn;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -129,6 +130,10 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
     private static ErrorCode problem(TxnPartition partition, MetadataImage image, boolean fromBroker) {
         if (TopicNames.isInternal(partition.topic())
                 && !(fromBroker && partition.topic().equals(TopicNames.CONSUMER_OFFSETS))) {
+            return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+        }
+        TopicInfo topic = image.topic(partition.topic());
+        if (topic != null && image.isReserved(topic)) {
             return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
         }
         return partition.idIn(image) == null ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.OPERATION_NOT_ATTEMPTED;

@@ -17,12 +17,15 @@ public final class Authenticator {
     private final Map<String, Supplier<SaslExchange>> mechanisms;
     private final LoginEvents events;
     private final Clock clock;
+    private final Supplier<RequestLogins> requestLogins;
 
     Authenticator(
             ListenerSettings settings,
             Map<String, Supplier<SaslExchange>> mechanisms,
             LoginEvents events,
-            Clock clock) {
+            Clock clock,
+            Supplier<RequestLogins> requestLogins) {
+        this.requestLogins = requestLogins;
         this.settings = settings;
         this.mechanisms = mechanisms;
         this.events = events;
@@ -47,6 +50,11 @@ public final class Authenticator {
     /** Returns the SASL state for a new connection from this IP address. */
     public SaslSession newSession(String address) {
         return new SaslSession(settings, mechanisms, address, events, clock);
+    }
+
+    /** Returns a new checker for the credentials of HTTP requests. */
+    public RequestLogins newRequestLogins() {
+        return requestLogins.get();
     }
 
     /** Returns the principal of a client on an SSL listener. If no mapping rule matches, reports that and returns nothing. */

@@ -8,13 +8,16 @@ import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metadata.ScramUsers;
 import io.flotilla.wire.sasl.ScramMechanism;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,7 @@ public final class Authenticators {
     private final RandomSource random;
     private final LoginWorkers workers;
     private final List<IssuerKeys> issuers = new CopyOnWriteArrayList<>();
+    private final Map<ListenerSettings, Authenticator> byListener = new ConcurrentHashMap<>();
 
     /** Takes the cluster's users, which are absent until this broker has loaded them, and are asked for on any thread. */
     public Authenticators(
@@ -48,6 +52,10 @@ public final class Authenticators {
 
     /** Returns the authenticator of a listener for clients. With OAUTHBEARER, it starts to fetch the issuer's keys. */
     public Authenticator open(ListenerSettings settings) {
+        return byListener.computeIfAbsent(settings, this::create);
+    }
+
+    private Authenticator create(ListenerSettings settings) {
         Map<String, Supplier<SaslExchange>> mechanisms = new LinkedHashMap<>();
         if (settings.protocol().usesSasl()) {
             SaslProperties.offered(settings).forEach(name -> mechanisms.put(name, mechanism(name, settings)));
@@ -55,7 +63,29 @@ public final class Authenticators {
                 LOG.warn("Listener {} offers only {}: GSSAPI is not supported", settings.name(), mechanisms.keySet());
             }
         }
-        return new Authenticator(settings, mechanisms, events, clock);
+        return new Authenticator(settings, mechanisms, events, clock, () -> requestLogins(settings, mechanisms));
+    }
+
+    /** A password that would pass SCRAM passes too. PLAIN checks the same users, unless it has a table of its own. */
+    private RequestLogins requestLogins(ListenerSettings settings, Map<String, Supplier<SaslExchange>> mechanisms) {
+        List<SaslExchange> passwords = new ArrayList<>();
+        Supplier<SaslExchange> plain = mechanisms.get(SaslProperties.PLAIN);
+        if (plain != null) {
+            passwords.add(plain.get());
+        }
+        boolean hasScram = mechanisms.keySet().stream()
+                .anyMatch(name -> ScramMechanism.ofName(name).isPresent());
+        if (hasScram && (plain == null || plainUsers(settings) != null)) {
+            passwords.add(PlainExchange.against(users, workers));
+        }
+        Supplier<SaslExchange> bearer = mechanisms.get(SaslProperties.OAUTHBEARER);
+        return new RequestLogins(
+                settings.name(),
+                passwords,
+                bearer == null ? null : bearer.get(),
+                users,
+                events,
+                random.secretBytes(NONCE_BYTES));
     }
 
     /** Stops the periodic fetches of keys. */
@@ -74,10 +104,13 @@ public final class Authenticators {
     }
 
     private SaslExchange plain(ListenerSettings settings) {
+        JaasEntry entry = plainUsers(settings);
+        return entry != null ? PlainExchange.against(entry.users()) : PlainExchange.against(users, workers);
+    }
+
+    private static @Nullable JaasEntry plainUsers(ListenerSettings settings) {
         JaasEntry entry = settings.get(SaslProperties.PLAIN, SaslProperties.JAAS_CONFIG);
-        return entry != null && entry.isFor(SaslProperties.PLAIN)
-                ? PlainExchange.against(entry.users())
-                : PlainExchange.against(users, workers);
+        return entry != null && entry.isFor(SaslProperties.PLAIN) ? entry : null;
     }
 
     private SaslExchange bearer(ListenerSettings settings) {

@@ -1,0 +1,219 @@
+package io.flotilla.registry;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.component.BrokerCore;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.listeners.ListenerConfig;
+import io.flotilla.broker.config.listeners.TlsProperties;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.FairWorkers;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.http.server.HttpServer;
+import io.flotilla.broker.http.server.ServerOptions;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.registry.api.Admission;
+import io.flotilla.registry.api.Backend;
+import io.flotilla.registry.api.RequestCounts;
+import io.flotilla.registry.api.RestApi;
+import io.flotilla.registry.log.ClusterTopic;
+import io.flotilla.registry.log.Follower;
+import io.flotilla.registry.log.StoreThread;
+import io.flotilla.registry.log.Topic;
+import io.flotilla.registry.log.Writer;
+import io.flotilla.registry.rules.Capacity;
+import io.flotilla.registry.rules.ParsedSchemas;
+import io.flotilla.registry.state.RegistryException;
+import io.flotilla.registry.state.RegistryState;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.wire.frame.HostPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The schema registry of one broker: its copy of the state, and its HTTP server. */
+final class RegistryComponent implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryComponent.class);
+
+    /** Keeps an idle broker's copy close to the log, so that compaction rarely forces a new load. */
+    private static final long FOLLOW_MS = 1_000;
+
+    private static final int ANSWER_THREADS = 2;
+
+    private final BrokerCore core;
+    private final Follower follower;
+    private final Backend backend;
+    private final RequestCounts counts;
+    private final PeriodicTask following;
+    private volatile @Nullable HttpServer server;
+
+    /** Why the last periodic read failed; empty if it did not, and null before the first has ended. */
+    private volatile @Nullable String problem;
+
+    RegistryComponent(BrokerCore core) {
+        BrokerConfig config = core.config();
+        Topic topic = new ClusterTopic(core, config.get(RegistryProperties.REPLICATION_FACTOR));
+        EventLoop timers = core.scheduler().loop(0);
+        StoreThread thread = new StoreThread(
+                core.scheduler().pool("registry-store", 1),
+                timers,
+                core.clock(),
+                config.get(RegistryProperties.TIMEOUT_MS));
+        SchemaLimits limits = new SchemaLimits(
+                // Printing can make a schema longer than the request that brought it.
+                2 * config.get(RegistryProperties.MAX_BODY_BYTES),
+                config.get(RegistryProperties.MAX_DEPTH),
+                config.get(RegistryProperties.MAX_REFERENCES),
+                SchemaLimits.DEFAULT.maxDecodedChars());
+        int parsers = config.get(RegistryProperties.PARSER_THREADS);
+        this.core = core;
+        this.follower = new Follower(topic, thread);
+        this.backend = new Backend(
+                core,
+                thread,
+                follower,
+                new Writer(topic, follower, thread),
+                new ParsedSchemas(limits),
+                new Capacity(
+                        config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES)),
+                core.scheduler().pool("registry-answer", ANSWER_THREADS),
+                new FairWorkers(
+                        core.scheduler().pool("registry-parser", parsers), parsers, Backend.MAX_WAITING_TO_PARSE));
+        this.following = PeriodicTask.everyAsync(
+                timers, FOLLOW_MS, () -> follower.refresh().handle((state, failure) -> report(failure)));
+        this.counts = new RequestCounts(core.metrics());
+        registerGauges(core.metrics());
+    }
+
+    private void registerGauges(Metrics metrics) {
+        Supplier<RegistryState> state = () -> Objects.requireNonNullElse(follower.current(), RegistryState.EMPTY);
+        metrics.gauge("flotilla_registry_available", "1 while this broker can read the registry's topic")
+                .follow(() -> "".equals(problem) ? 1 : 0);
+        metrics.gauge("flotilla_registry_subjects", "Subjects, soft-deleted ones included")
+                .follow(() -> state.get().subjects().size());
+        metrics.gauge("flotilla_registry_versions", "Versions of all subjects, soft-deleted ones included")
+                .follow(() -> state.get().versionCount());
+        metrics.gauge("flotilla_registry_text_bytes", "Text in all versions and configurations")
+                .follow(() -> state.get().textSize());
+        metrics.gauge(
+                        "flotilla_registry_skipped_records",
+                        "Records of the registry's topic that are malformed or of an unknown type")
+                .follow(() -> state.get().skippedRecords());
+    }
+
+    private boolean report(@Nullable Throwable failure) {
+        RegistryException refusal = RegistryException.in(failure);
+        String now = refusal == null ? "" : refusal.getMessage();
+        if (refusal != null && !now.equals(problem)) {
+            LOG.warn("{}", now);
+        }
+        problem = now;
+        return refusal == null;
+    }
+
+    @Override
+    public boolean servesSchemas() {
+        return true;
+    }
+
+    @Override
+    public void start() throws IOException {
+        BrokerConfig config = core.config();
+        HostPort bind = config.get(RegistryProperties.LISTENER);
+        InetSocketAddress address = bind.host().isEmpty()
+                ? new InetSocketAddress(bind.port())
+                : new InetSocketAddress(bind.host(), bind.port());
+        boolean loopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+        ListenerConfig listener = clientListener(config);
+        boolean tls = listener.protocol().usesTls();
+        if (listener.protocol().usesSasl()
+                && !tls
+                && !loopback
+                && !config.get(RegistryProperties.ALLOW_PLAINTEXT_LOGINS)) {
+            throw new IOException(RegistryProperties.LISTENER
+                    + ": passwords would cross the network unencrypted; use 127.0.0.1, add a SASL_SSL listener, or set "
+                    + RegistryProperties.ALLOW_PLAINTEXT_LOGINS + "=true");
+        }
+        ServerOptions options = new ServerOptions(
+                "registry",
+                config.get(RegistryProperties.MAX_CONNECTIONS),
+                config.get(RegistryProperties.MAX_BODY_BYTES),
+                config.get(RegistryProperties.MAX_CONNECTIONS),
+                RestApi::refusal);
+        Admission admission = new Admission(
+                core.authenticator(listener.settings()),
+                hostNames(config, bind),
+                loopback && !tls,
+                core.scheduler().loop(0));
+        RestApi api = new RestApi(backend, admission, counts, options);
+        try {
+            server = new HttpServer(address, tls ? core.tls(listener.settings()) : null, options, api::answer);
+        } catch (IOException e) {
+            throw new IOException(
+                    "Cannot serve " + RegistryProperties.LISTENER + " " + bind + ": " + e.getMessage(), e);
+        }
+        LOG.info(
+                "The schema registry is at {}://{}, with the logins of listener {}",
+                tls ? "https" : "http",
+                bind,
+                listener.name());
+    }
+
+    /** Prefers a listener that identifies its clients, so that the registry is not open by accident. */
+    private static ListenerConfig clientListener(BrokerConfig config) throws IOException {
+        String name = config.get(RegistryProperties.CLIENT_LISTENER);
+        return config.listeners().all().stream()
+                .filter(listener -> listener.servesClients()
+                        && (name == null || listener.name().equalsIgnoreCase(name)))
+                .max(Comparator.comparing((ListenerConfig listener) -> listener.protocol()
+                                        .usesSasl()
+                                || (listener.protocol().usesTls()
+                                        && listener.settings().clientAuth() == TlsProperties.ClientAuth.REQUIRED))
+                        .thenComparing(listener -> listener.protocol().usesTls())
+                        .thenComparing(listener -> listener.protocol().usesSasl()))
+                .orElseThrow(() -> new IOException(
+                        RegistryProperties.CLIENT_LISTENER + ": no listener for clients is named " + name));
+    }
+
+    private static Set<String> hostNames(BrokerConfig config, HostPort bind) {
+        List<String> names = new ArrayList<>(List.of("localhost", bind.host()));
+        config.listeners()
+                .advertised()
+                .forEach(endpoint -> names.add(endpoint.address().host()));
+        names.addAll(Objects.requireNonNullElse(config.get(RegistryProperties.ALLOWED_HOSTS), List.of()));
+        return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
+    }
+
+    @Override
+    public void metadataLoaded() {
+        backend.open();
+        following.start(0);
+    }
+
+    /** Only the first load counts: a topic that is unsuitable or has no leader must not take every broker out of service. */
+    @Override
+    public @Nullable String readinessProblem() {
+        return problem == null ? "The schema registry is loading" : null;
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        following.stop();
+        HttpServer started = server;
+        return started == null
+                ? completedFuture(null)
+                : CompletableFuture.runAsync(started::close, core.scheduler().blocking());
+    }
+}

@@ -1,0 +1,97 @@
+package io.flotilla.registry.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.registry.rules.Configs;
+import io.flotilla.registry.rules.Modes;
+import io.flotilla.registry.state.Json;
+import io.flotilla.registry.state.Mode;
+import io.flotilla.registry.state.RegistryException.Code;
+import io.flotilla.registry.state.RegistryState;
+import io.flotilla.registry.state.Subject;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** The routes under {@code /config} and {@code /mode}. Without a subject, they concern the context. */
+record SettingRoutes(Backend backend) {
+    void addTo(Routes routes) {
+        for (String scope : List.of("", "/{subject}")) {
+            routes.get("/config" + scope, SettingRoutes::config);
+            routes.add("PUT /config" + scope, Routes.Needs.STATE, (call, state) -> putConfig(call));
+            routes.add("DELETE /config" + scope, Routes.Needs.STATE, (call, state) -> {
+                Subject subject = changeable(call);
+                return backend.change(call, subject, "delete config", edit -> Configs.delete(edit, subject));
+            });
+            routes.get("/mode" + scope, SettingRoutes::mode);
+            routes.add("PUT /mode" + scope, Routes.Needs.STATE, (call, state) -> putMode(call));
+            routes.add("DELETE /mode" + scope, Routes.Needs.STATE, (call, state) -> {
+                Subject subject = changeable(call);
+                return backend.change(call, subject, "delete mode", edit -> json(Modes.delete(edit, subject)));
+            });
+        }
+    }
+
+    private static boolean inherits(Call call) {
+        return call.flag("defaultToGlobal")
+                || call.variable("subject").isEmpty()
+                || call.scope().equals(Subject.GLOBAL);
+    }
+
+    private static Object config(Call call, RegistryState state) {
+        Subject subject = call.scope();
+        call.rights().requireRead(subject);
+        ObjectNode config = inherits(call) ? state.config(subject) : state.ownConfig(subject);
+        if (config == null) {
+            throw Code.CONFIG_NOT_FOUND.because(
+                    "Subject '" + subject + "' does not have subject-level compatibility configured");
+        }
+        return config;
+    }
+
+    private static Object mode(Call call, RegistryState state) {
+        Subject subject = call.scope();
+        call.rights().requireRead(subject);
+        if (!inherits(call) && state.ownMode(subject) == null) {
+            throw Code.MODE_NOT_FOUND.because("Subject '" + subject + "' does not have subject-level mode configured");
+        }
+        return json(state.mode(subject));
+    }
+
+    private CompletableFuture<?> putConfig(Call call) {
+        Subject subject = Call.checked(changeable(call));
+        ObjectNode changes = Configs.checked(call.body());
+        String detail = changes.properties().stream()
+                .map(field -> field.getKey()
+                        + (field.getValue().isObject()
+                                ? ""
+                                : "=" + field.getValue().asText()))
+                .collect(Collectors.joining(", ", "set ", ""));
+        return backend.change(call, subject, detail, edit -> Configs.update(edit, subject, changes, backend.capacity));
+    }
+
+    private CompletableFuture<?> putMode(Call call) {
+        Subject subject = Call.checked(changeable(call));
+        String name = call.body().path("mode").asText("");
+        Mode mode = Arrays.stream(Mode.values())
+                .filter(known -> known.name().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() -> Code.INVALID_MODE.because(
+                        "Invalid mode. Valid values are READWRITE, READONLY, READONLY_OVERRIDE and IMPORT."));
+        return backend.change(
+                call,
+                subject,
+                "set mode=" + mode,
+                edit -> json(Modes.set(edit, subject, mode, call.flag("force"), backend.capacity)));
+    }
+
+    private static Subject changeable(Call call) {
+        call.rights().require(Operation.ALTER_CONFIGS, call.scope());
+        return call.scope();
+    }
+
+    private static ObjectNode json(Mode mode) {
+        return Json.object().put("mode", mode.name());
+    }
+}

@@ -1,0 +1,52 @@
+package io.flotilla.registry.rules;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.registry.state.Content;
+import io.flotilla.registry.state.Json;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Works out the metadata and rule set of a new version. The registry stores them, and only clients run rules. */
+final class Annotations {
+    private Annotations() {}
+
+    /** Takes the request's, or else the previous version's, over the configured defaults and under the configured overrides. */
+    static Content merge(Content sent, @Nullable Content previous, ObjectNode config) {
+        String metadata = sent.metadata() == null && previous != null ? previous.metadata() : sent.metadata();
+        String ruleSet = sent.ruleSet() == null && previous != null ? previous.ruleSet() : sent.ruleSet();
+        return new Content(
+                sent.type(),
+                sent.text(),
+                sent.references(),
+                merge(config.path("defaultMetadata"), metadata, config.path("overrideMetadata")),
+                merge(config.path("defaultRuleSet"), ruleSet, config.path("overrideRuleSet")));
+    }
+
+    private static @Nullable String merge(JsonNode defaults, @Nullable String own, JsonNode overrides) {
+        return Json.canonical(
+                overlay(overlay(defaults, own == null ? MissingNode.getInstance() : Json.parse(own)), overrides));
+    }
+
+    /** Objects merge by field, and arrays by element; rules are the same element if they have the same name. */
+    private static JsonNode overlay(JsonNode under, JsonNode over) {
+        if (under.isObject() && over.isObject()) {
+            ObjectNode merged = under.deepCopy();
+            over.properties()
+                    .forEach(
+                            field -> merged.set(field.getKey(), overlay(under.path(field.getKey()), field.getValue())));
+            return merged;
+        }
+        if (under.isArray() && over.isArray()) {
+            Map<String, JsonNode> merged = new LinkedHashMap<>();
+            for (JsonNode array : List.of(under, over)) {
+                array.forEach(element -> merged.put(element.path("name").asText(element.toString()), element));
+            }
+            return Json.of(merged.values());
+        }
+        return over.isMissingNode() || over.isNull() ? under : over;
+    }
+}

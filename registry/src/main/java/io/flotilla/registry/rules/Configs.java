@@ -1,0 +1,93 @@
+package io.flotilla.registry.rules;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.registry.state.Edit;
+import io.flotilla.registry.state.Json;
+import io.flotilla.registry.state.Key;
+import io.flotilla.registry.state.RegistryException.Code;
+import io.flotilla.registry.state.Subject;
+import io.flotilla.schemas.model.Compatibility;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Changes the settings of subjects and contexts. */
+public final class Configs {
+    private static final int MAX_CHARS = 16 << 10;
+
+    /** The fields beside the compatibility level, with the check of each one's type. */
+    private static final Map<String, Predicate<JsonNode>> FIELDS = new TreeMap<>(Map.of(
+            "alias", JsonNode::isTextual,
+            "normalize", JsonNode::isBoolean,
+            "validateFields", JsonNode::isBoolean,
+            "validateRules", JsonNode::isBoolean,
+            "compatibilityPolicy", JsonNode::isTextual,
+            "compatibilityGroup", JsonNode::isTextual,
+            "defaultMetadata", JsonNode::isObject,
+            "overrideMetadata", JsonNode::isObject,
+            "defaultRuleSet", JsonNode::isObject,
+            "overrideRuleSet", JsonNode::isObject));
+
+    private Configs() {}
+
+    /** Sets the {@linkplain #checked checked} fields of a request, keeps the others, and returns the former. */
+    public static ObjectNode update(Edit edit, Subject subject, ObjectNode changes, Capacity capacity) {
+        Modes.requireWritable(edit.state(), subject);
+        ObjectNode old = edit.state().ownConfig(subject);
+        ObjectNode config = old == null ? Json.object() : old.deepCopy();
+        config.setAll(changes);
+        if (changes.has("compatibility")) {
+            config.set("compatibilityLevel", config.remove("compatibility"));
+        }
+        if (!config.equals(old)) {
+            capacity.require(
+                    edit.state(),
+                    new Key(Key.Type.CONFIG, subject),
+                    config.toString().length()
+                            - (old == null ? 0 : old.toString().length()));
+            edit.putConfig(subject, config);
+        }
+        return changes;
+    }
+
+    /** Removes all settings, so that the inherited ones hold. Returns those that held before. */
+    public static ObjectNode delete(Edit edit, Subject subject) {
+        if (edit.state().ownConfig(subject) == null && !subject.equals(Subject.GLOBAL)) {
+            throw Lookups.subjectNotFound(subject);
+        }
+        Modes.requireWritable(edit.state(), subject);
+        edit.remove(new Key(Key.Type.CONFIG, subject));
+        return edit.state().config(subject);
+    }
+
+    private static void requireShort(JsonNode value) {
+        if (value.toString().length() > MAX_CHARS) {
+            throw Code.UNPROCESSABLE.because(
+                    "A field of a configuration may have at most " + MAX_CHARS + " characters");
+        }
+    }
+
+    /** Returns the known fields of a request, or throws if one is invalid. */
+    public static ObjectNode checked(JsonNode request) {
+        ObjectNode changes = Json.object();
+        FIELDS.forEach((name, isValid) -> {
+            if (request.hasNonNull(name)) {
+                if (!isValid.test(request.get(name))) {
+                    throw Code.UNPROCESSABLE.because("The field " + name + " has a value of the wrong type");
+                }
+                requireShort(request.get(name));
+                changes.set(name, request.get(name));
+            }
+        });
+        if (request.hasNonNull("compatibility") || changes.isEmpty()) {
+            Compatibility level = Compatibility.named(
+                            request.path("compatibility").asText())
+                    .orElseThrow(
+                            () -> Code.INVALID_COMPATIBILITY.because(
+                                    "Invalid compatibility level. Valid values are none, backward, forward, full, backward_transitive, forward_transitive, and full_transitive"));
+            changes.put("compatibility", level.name());
+        }
+        return changes;
+    }
+}

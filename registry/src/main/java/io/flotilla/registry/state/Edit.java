@@ -1,0 +1,99 @@
+package io.flotilla.registry.state;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.broker.coordinator.MachineRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Collects the records of one change to a state, in the format that other registries read too. Not thread-safe. */
+public final class Edit {
+    private static final int MAX_LEFTOVERS = 100;
+
+    private final RegistryState state;
+    private final List<MachineRecord> records = new ArrayList<>();
+
+    public Edit(RegistryState state) {
+        this.state = state;
+    }
+
+    /** The state before this change. */
+    public RegistryState state() {
+        return state;
+    }
+
+    /** Returns the records, after tombstones for some spellings that an outside registry left behind when it deleted their key. */
+    public List<MachineRecord> records() {
+        if (records.isEmpty()) {
+            return List.of();
+        }
+        Stream<MachineRecord> leftovers =
+                state.spellings.leftovers().stream().limit(MAX_LEFTOVERS).flatMap(this::tombstones);
+        return Stream.concat(leftovers, records.stream()).toList();
+    }
+
+    public void put(Version version) {
+        Key context = new Key(Key.Type.CONTEXT, version.subject().ofContext());
+        if (!context.subject().equals(Subject.GLOBAL) && !state.has(context)) {
+            add(
+                    context,
+                    Json.object()
+                            .put("tenant", "default")
+                            .put("context", context.subject().context()));
+        }
+        ObjectNode value = Json.object()
+                .put("subject", version.subject().toString())
+                .put("version", version.number())
+                .put("id", version.id());
+        if (!version.guid().equals(version.content().hash())) {
+            value.put("guid", version.guid().toString());
+        }
+        add(new Key(version.key()), version.content().addTo(value).put("deleted", version.deleted()));
+    }
+
+    /** Soft-deletes all versions. The record replaces the last such record, so it must cover what that one deleted too. */
+    public void softDelete(Subject subject) {
+        add(
+                new Key(Key.Type.DELETE_SUBJECT, subject),
+                Json.object()
+                        .put("subject", subject.toString())
+                        .put("version", state.versions(subject).lastKey()));
+    }
+
+    /** Removes versions of one subject for good. Their ids are never given again. */
+    public void hardDelete(Subject subject, List<Version> versions) {
+        add(
+                new Key(Key.Type.NOOP, new Subject(subject.context(), Key.HIGHEST_ID)),
+                Json.object().put("id", state.highestId(subject.context())));
+        versions.forEach(version -> remove(new Key(version.key())));
+    }
+
+    public void putConfig(Subject subject, ObjectNode config) {
+        Key key = new Key(Key.Type.CONFIG, subject);
+        add(key, valueFor(key).setAll(config));
+    }
+
+    public void putMode(Subject subject, Mode mode) {
+        Key key = new Key(Key.Type.MODE, subject);
+        add(key, valueFor(key).put("mode", mode.name()));
+    }
+
+    /** Removes the value of a key, if it has one. */
+    public void remove(Key key) {
+        if (state.has(key)) {
+            tombstones(key).forEach(records::add);
+        }
+    }
+
+    private static ObjectNode valueFor(Key key) {
+        return key.subjectOrNull() == null ? Json.object() : Json.object().put("subject", key.subjectOrNull());
+    }
+
+    private Stream<MachineRecord> tombstones(Key key) {
+        return state.spellings.of(key).stream().map(spelling -> new MachineRecord(spelling, null));
+    }
+
+    private void add(Key key, ObjectNode value) {
+        records.add(new MachineRecord(key.bytes(), Json.bytes(value)));
+    }
+}
