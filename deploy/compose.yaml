@@ -2,6 +2,7 @@
 #
 #   docker compose -f deploy/compose.yaml up                         builds the image on first use
 #   docker compose -f deploy/compose.yaml --profile prometheus up    adds Prometheus at http://127.0.0.1:9090
+#   docker compose -f deploy/compose.yaml -f deploy/compose.schemas.yaml up    adds the schema registry
 #
 # Clients on the host:      127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094
 # Clients in containers:    broker-1:9092,broker-2:9092,broker-3:9092 on the network flotilla_default

@@ -14,6 +14,7 @@
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>registry</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
@@ -109,6 +110,13 @@
                 <relocation><pattern>com.google</pattern><shadedPattern>io.flotilla.shaded.com.google</shadedPattern></relocation>
                 <relocation><pattern>com.nimbusds</pattern><shadedPattern>io.flotilla.shaded.com.nimbusds</shadedPattern></relocation>
                 <relocation><pattern>org.pcollections</pattern><shadedPattern>io.flotilla.shaded.org.pcollections</shadedPattern></relocation>
+                <relocation><pattern>com.fasterxml</pattern><shadedPattern>io.flotilla.shaded.com.fasterxml</shadedPattern></relocation>
+                <relocation><pattern>org.apache.avro</pattern><shadedPattern>io.flotilla.shaded.org.apache.avro</shadedPattern></relocation>
+                <relocation><pattern>com.squareup</pattern><shadedPattern>io.flotilla.shaded.com.squareup</shadedPattern></relocation>
+                <relocation><pattern>com.networknt</pattern><shadedPattern>io.flotilla.shaded.com.networknt</shadedPattern></relocation>
+                <relocation><pattern>com.ethlo</pattern><shadedPattern>io.flotilla.shaded.com.ethlo</shadedPattern></relocation>
+                <relocation><pattern>okio.</pattern><shadedPattern>io.flotilla.shaded.okio.</shadedPattern></relocation>
+                <relocation><pattern>kotlin.</pattern><shadedPattern>io.flotilla.shaded.kotlin.</shadedPattern></relocation>
               </relocations>
               <!-- Several modules may provide components. -->
               <transformers>
@@ -122,6 +130,10 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/*.kotlin_module</exclude>
+                    <exclude>javax/annotation/**</exclude>
+                    <exclude>org/intellij/**</exclude>
+                    <exclude>org/jetbrains/**</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>

@@ -98,6 +98,10 @@ console:
   # Further names under which browsers reach it, such as that of an Ingress.
   allowedHosts: []
 
+schemaRegistry:
+  # Serves it on port 8081 of the clients' Service, with the listeners' TLS and users. Without auth, any pod may change schemas.
+  enabled: false
+
 tieredStorage:
   # s3://BUCKET/PREFIX or file:///DIR. Empty: off.
   url: ""

@@ -29,6 +29,9 @@ console.allowed.hosts={{ prepend .Values.console.allowedHosts $service | join ",
 console.listener=127.0.0.1:9744
 {{- end }}
 {{- end }}
+{{- if include "flotilla.hasRegistry" . }}
+schema.registry.listener=0.0.0.0:8081
+{{- end }}
 {{- with .Values.tieredStorage }}
 {{- if .url }}
 remote.log.storage.system.enable=true

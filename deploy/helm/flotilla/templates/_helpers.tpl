@@ -53,6 +53,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{ if and .Values.console.enabled .Values.tls.secretName .Values.auth.secretName }}true{{ end }}
 {{- end }}
 
+{{/* Not empty if the schema registry is on. `helm upgrade --reuse-values` may leave schemaRegistry unset. */}}
+{{- define "flotilla.hasRegistry" -}}
+{{ if (.Values.schemaRegistry).enabled }}true{{ end }}
+{{- end }}
+
 {{/* Not empty if a rolling update waits for brokers that are down. `helm upgrade --reuse-values` may leave updateGuard unset. */}}
 {{- define "flotilla.guardsUpdates" -}}
 {{ if and (ne (toString .Values.updateGuard) "false") (ne .Values.updateStrategy.type "OnDelete") }}true{{ end }}

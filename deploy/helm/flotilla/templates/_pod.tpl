@@ -55,6 +55,9 @@ spec:
         {{- if .Values.external.enabled }}
         - {name: external, containerPort: 9094}
         {{- end }}
+        {{- if include "flotilla.hasRegistry" . }}
+        - {name: registry, containerPort: 8081}
+        {{- end }}
         {{- if include "flotilla.consoleIsServed" . }}
         - {name: console, containerPort: 9744}
         {{- end }}

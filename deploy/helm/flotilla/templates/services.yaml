@@ -31,6 +31,9 @@ spec:
     {{- include "flotilla.selector" . | nindent 4 }}
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
+    {{- if include "flotilla.hasRegistry" . }}
+    - {name: registry, port: 8081, targetPort: registry}
+    {{- end }}
 {{- if include "flotilla.consoleIsServed" . }}
 ---
 apiVersion: v1

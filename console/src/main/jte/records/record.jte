@@ -12,13 +12,13 @@
 <div class="record-meta">
   @if(!single)<a href="${link}">Partition ${found.partition()} · offset ${Formats.number(found.offset())}</a>@endif
   <span class="muted">${found.timestamp() < 0 ? "No timestamp" : Formats.time(found.timestamp())}</span>
-  @if(found instanceof Found.Preview sized && sized.value() != null)<span class="muted push">${Amounts.bytes(sized.value().size())}</span>@endif
+  @if(found instanceof Found.Preview sized && sized.value() != null)<span class="muted push">${Amounts.bytes(sized.value().storedBytes())}</span>@endif
 </div>
 @if(found instanceof Found.Preview record)
   <dl class="record">
     @if(record.key() != null || single)
       <dt>Key</dt>
-      <dd class="${record.key() == null ? "muted" : "mono"}">${record.key() == null ? "None" : rendering.inline(record.key())}</dd>
+      <dd class="${record.key() == null ? "muted" : "mono"}">${record.key() == null ? "None" : rendering.inline(record.key())}@template.records.schema(bytes = record.key())</dd>
     @endif
     @if(record.headerCount() > 0)
       <dt>Headers</dt>
@@ -36,9 +36,10 @@
       @else
         <%-- A parser drops a line break that follows the opening tag of pre, but not of samp. --%>
         <pre class="${rendering.isHex(record.value()) ? "hex" : null}"><samp>${rendering.block(record.value())}</samp></pre>
+        @template.records.schema(bytes = record.value())
         @if(!record.value().isWhole())
           <p class="muted">The first ${Amounts.bytes(record.value().head().length)}.
-            @if(single)<code>${command}</code> prints all of it.@else<a href="${link}">Show more</a>@endif
+            @if(single)<code>${command}${record.value().isDecoded() ? " --decode" : ""}</code> prints all of it.@else<a href="${link}">Show more</a>@endif
           </p>
         @endif
       @endif

@@ -13,6 +13,9 @@
       @for(int partition : page.unavailable())<a href="${Links.partition(topic, partition)}">${partition}</a>${partition == page.unavailable().last() ? "." : ","} @endfor
     </p>
   @endif
+  @if(listing.undecoded() != null)
+    <p class="notice warn"><strong>Some records were not decoded</strong>, so they are ${search ? "searched" : "shown"} as bytes: ${listing.undecoded()}</p>
+  @endif
   @if(listing.leftOut() > 0)
     <p class="notice info">A page reads ${listing.partitions().size()} partitions, here ${listing.partitions().get(0)} to ${listing.partitions().get(listing.partitions().size() - 1)}.
       <a href="${listing.nextPartitions(visit)}">Go on with the other ${Formats.number(listing.leftOut())}</a>.</p>

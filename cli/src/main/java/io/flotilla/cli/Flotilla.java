@@ -21,10 +21,12 @@ import io.flotilla.cli.partition.LogCommand;
 import io.flotilla.cli.partition.PartitionCommand;
 import io.flotilla.cli.records.ConsumeCommand;
 import io.flotilla.cli.records.ProduceCommand;
+import io.flotilla.cli.schema.SchemaCommand;
 import io.flotilla.cli.server.StartCommand;
 import io.flotilla.cli.topic.TopicCommand;
 import io.flotilla.cli.transaction.TransactionCommand;
 import io.flotilla.client.ClientException;
+import io.flotilla.schemas.client.RegistryException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -63,6 +65,7 @@ import picocli.CommandLine.Spec;
             TopicCommand.class,
             ProduceCommand.class,
             ConsumeCommand.class,
+            SchemaCommand.class,
             GroupCommand.class,
             TransactionCommand.class,
             PartitionCommand.class,
@@ -209,6 +212,7 @@ public final class Flotilla implements Runnable {
     private static void report(Exception e, PrintWriter err) {
         boolean explained = e instanceof CommandException
                 || e instanceof ClientException
+                || e instanceof RegistryException
                 || e instanceof LocalClusterException
                 || e instanceof ConfigException;
         if (explained) {
@@ -233,6 +237,9 @@ public final class Flotilla implements Runnable {
             }
             if (type == UserCommand.class) {
                 return type.cast(new UserCommand(in));
+            }
+            if (type == SchemaCommand.class) {
+                return type.cast(new SchemaCommand(in));
             }
             if (type == ConsumeCommand.class) {
                 return type.cast(new ConsumeCommand(out));

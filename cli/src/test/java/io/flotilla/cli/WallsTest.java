@@ -44,6 +44,7 @@ class WallsTest {
     private static final DescribedPredicate<JavaClass> ADAPTERS = resideInAnyPackage(
                     "io.flotilla.cli..", "io.flotilla.client..", "io.flotilla.console..", "io.flotilla.log.fs..")
             .or(named("io.flotilla.broker.env.System"))
+            .or(named("io.flotilla.broker.http.server.RelayedAddress"))
             .or(named("io.flotilla.broker.net.Netty"));
 
     /** Leaves out the test support that other modules share as jars. */

@@ -1,5 +1,6 @@
 package io.flotilla.console;
 
+import io.flotilla.broker.config.RegistryListener;
 import io.flotilla.broker.config.listeners.ListenerConfig;
 import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.env.SystemClock;
@@ -19,6 +20,8 @@ import io.flotilla.console.mirrors.MirrorsPage;
 import io.flotilla.console.overview.OverviewPage;
 import io.flotilla.console.partition.PartitionPage;
 import io.flotilla.console.records.RecordPages;
+import io.flotilla.console.schemas.RegistryAccess;
+import io.flotilla.console.schemas.SchemaPages;
 import io.flotilla.console.topics.TopicActions;
 import io.flotilla.console.topics.TopicListPage;
 import io.flotilla.console.topics.TopicPage;
@@ -31,6 +34,7 @@ import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +60,7 @@ public final class Console implements AutoCloseable {
     }
 
     /** Every page of the console. */
-    private static Router routes() {
+    private static Router routes(RegistryAccess registry) {
         Router router = new Router();
         OverviewPage.addTo(router);
         TopicListPage.addTo(router);
@@ -64,7 +68,8 @@ public final class Console implements AutoCloseable {
         TopicSettingsPage.addTo(router);
         TopicActions.addTo(router);
         PartitionPage.addTo(router);
-        RecordPages.addTo(router);
+        RecordPages.addTo(router, registry);
+        SchemaPages.addTo(router, registry);
         GroupPages.addTo(router);
         TransactionPages.addTo(router);
         MirrorsPage.addTo(router);
@@ -90,7 +95,7 @@ public final class Console implements AutoCloseable {
         InetSocketAddress address = bind.host().isEmpty()
                 ? new InetSocketAddress(bind.port())
                 : new InetSocketAddress(bind.host(), bind.port());
-        Site site = new Site(settings.policy(), routes(), clients, bind.port());
+        Site site = new Site(settings.policy(), routes(registry(settings)), clients, bind.port());
         HttpServer server = new HttpServer(address, tls, HTTP, site.andThen(CompletableFuture::completedFuture));
         LOG.info(
                 "The console is at {}, {}, and uses listener {}",
@@ -98,6 +103,22 @@ public final class Console implements AutoCloseable {
                 settings.policy().mechanisms().isEmpty() ? "without a login" : "with a login",
                 settings.listener().name());
         return new Console(clients, server);
+    }
+
+    private static RegistryAccess registry(ConsoleSettings settings) throws IOException {
+        Optional<RegistryAccess> outside = RegistryAccess.outside(settings.config());
+        if (outside.isPresent()) {
+            return outside.get();
+        }
+        RegistryListener own = RegistryListener.of(settings.config()).orElse(null);
+        if (own == null) {
+            return RegistryAccess.own(null, null);
+        }
+        return RegistryAccess.own(
+                own.localUrl(),
+                own.usesTls()
+                        ? new ListenerTls(own.logins().settings(), new JdkFileSystem(), new SystemClock(), true)
+                        : null);
     }
 
     private static KafkaClient connect(

@@ -30,9 +30,14 @@ import org.jspecify.annotations.Nullable;
  * @param bind where browsers connect
  * @param listener the broker's listener through which the console reaches the cluster
  * @param certificate the listener whose certificate the console presents; null for plain HTTP
+ * @param config all of the broker's properties
  */
 public record ConsoleSettings(
-        HostPort bind, ListenerConfig listener, @Nullable ListenerSettings certificate, Policy policy) {
+        HostPort bind,
+        ListenerConfig listener,
+        @Nullable ListenerSettings certificate,
+        Policy policy,
+        BrokerConfig config) {
     private static final List<String> PASSWORD_MECHANISMS = List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
 
     /**
@@ -65,7 +70,7 @@ public record ConsoleSettings(
         if (!isLoopback(bind)) {
             requireSafeForNetwork(config, policy);
         }
-        return Optional.of(new ConsoleSettings(bind, listener, certificate, policy));
+        return Optional.of(new ConsoleSettings(bind, listener, certificate, policy, config));
     }
 
     /** Returns the address to open in a browser. */

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.flotilla.broker.component.BrokerCore;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.RegistryListener;
 import io.flotilla.broker.config.listeners.ListenerConfig;
-import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FairWorkers;
 import io.flotilla.broker.env.PeriodicTask;
@@ -31,7 +31,6 @@ import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -136,7 +135,7 @@ final class RegistryComponent implements Component {
                 ? new InetSocketAddress(bind.port())
                 : new InetSocketAddress(bind.host(), bind.port());
         boolean loopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
-        ListenerConfig listener = clientListener(config);
+        ListenerConfig listener = RegistryListener.of(config).orElseThrow().logins();
         boolean tls = listener.protocol().usesTls();
         if (listener.protocol().usesSasl()
                 && !tls
@@ -169,22 +168,6 @@ final class RegistryComponent implements Component {
                 tls ? "https" : "http",
                 bind,
                 listener.name());
-    }
-
-    /** Prefers a listener that identifies its clients, so that the registry is not open by accident. */
-    private static ListenerConfig clientListener(BrokerConfig config) throws IOException {
-        String name = config.get(RegistryProperties.CLIENT_LISTENER);
-        return config.listeners().all().stream()
-                .filter(listener -> listener.servesClients()
-                        && (name == null || listener.name().equalsIgnoreCase(name)))
-                .max(Comparator.comparing((ListenerConfig listener) -> listener.protocol()
-                                        .usesSasl()
-                                || (listener.protocol().usesTls()
-                                        && listener.settings().clientAuth() == TlsProperties.ClientAuth.REQUIRED))
-                        .thenComparing(listener -> listener.protocol().usesTls())
-                        .thenComparing(listener -> listener.protocol().usesSasl()))
-                .orElseThrow(() -> new IOException(
-                        RegistryProperties.CLIENT_LISTENER + ": no listener for clients is named " + name));
     }
 
     private static Set<String> hostNames(BrokerConfig config, HostPort bind) {

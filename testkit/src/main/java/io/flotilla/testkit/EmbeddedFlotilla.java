@@ -42,6 +42,9 @@ public @interface EmbeddedFlotilla {
     /** Where the brokers keep their data. */
     Disks disks() default Disks.MEMORY;
 
+    /** Whether the schema registry is on; see {@link FlotillaCluster#schemaRegistryUrl}. */
+    boolean schemaRegistry() default false;
+
     /** Whether TLS, login and ACLs are on; see {@link FlotillaCluster.Builder#secure}. */
     boolean secure() default false;
 

@@ -1,6 +1,7 @@
 package io.flotilla.testkit;
 
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.testkit.internal.Cluster;
 import io.flotilla.testkit.internal.Disk;
 import io.flotilla.testkit.internal.Machine;
@@ -41,11 +42,13 @@ public final class FlotillaCluster implements AutoCloseable {
     private final Cluster cluster;
     private final Partitions partitions;
     private final String bootstrapServers;
+    private final List<Port> registryPorts;
     private final @Nullable Security security;
     private final Random powerLosses = new Random(0);
     private volatile boolean closed;
 
-    private FlotillaCluster(Cluster cluster, List<Port> ports, @Nullable Security security) {
+    private FlotillaCluster(Cluster cluster, List<Port> ports, List<Port> registryPorts, @Nullable Security security) {
+        this.registryPorts = registryPorts;
         this.cluster = cluster;
         this.partitions = new Partitions(cluster);
         this.bootstrapServers = ports.stream().map(Port::address).collect(Collectors.joining(","));
@@ -63,13 +66,25 @@ public final class FlotillaCluster implements AutoCloseable {
     }
 
     /**
+     * Returns the value for a serializer's {@code schema.registry.url}: every broker's URL, by id, separated by commas. In a secured
+     * cluster they take HTTPS and the users' passwords.
+     *
+     * @throws IllegalStateException unless the {@linkplain Builder#schemaRegistry schema registry} is on
+     */
+    public String schemaRegistryUrl() {
+        if (registryPorts.isEmpty()) {
+            throw new IllegalStateException("This cluster has no schema registry; turn it on with schemaRegistry");
+        }
+        String scheme = security == null ? "http://" : "https://";
+        return registryPorts.stream().map(port -> scheme + port.address()).collect(Collectors.joining(","));
+    }
+
+    /**
      * Returns what a Java client needs to connect, as a new map that the caller may change. All values are strings. In a
      * {@linkplain Builder#secure secured} cluster the client logs in as the super user {@code admin}.
      */
     public Map<String, Object> clientProperties() {
-        return security == null
-                ? new HashMap<>(Map.of("bootstrap.servers", bootstrapServers))
-                : clientProperties(Security.ADMIN);
+        return security == null ? withAddresses(Map.of()) : clientProperties(Security.ADMIN);
     }
 
     /** Like {@link #clientProperties()}, for a user that was named in {@link Builder#secure}. */
@@ -77,8 +92,16 @@ public final class FlotillaCluster implements AutoCloseable {
         if (security == null) {
             throw new IllegalArgumentException("There is no user '" + user + "': this cluster is not secured");
         }
-        Map<String, Object> properties = new HashMap<>(security.clientProperties(user));
+        return withAddresses(security.clientProperties(user));
+    }
+
+    private Map<String, Object> withAddresses(Map<String, String> login) {
+        Map<String, Object> properties = new HashMap<>(login);
         properties.put("bootstrap.servers", bootstrapServers);
+        if (!registryPorts.isEmpty()) {
+            properties.put("schema.registry.url", schemaRegistryUrl());
+            properties.putAll(security == null ? Map.of() : security.serializerProperties());
+        }
         return properties;
     }
 
@@ -248,6 +271,7 @@ public final class FlotillaCluster implements AutoCloseable {
         private int brokers = 1;
         private Disks disks = Disks.MEMORY;
         private boolean secure;
+        private boolean schemaRegistry;
 
         private Builder() {}
 
@@ -336,6 +360,12 @@ public final class FlotillaCluster implements AutoCloseable {
             return this;
         }
 
+        /** Turns on the schema registry, and adds what its serializers need to {@link FlotillaCluster#clientProperties()}. */
+        public Builder schemaRegistry() {
+            schemaRegistry = true;
+            return this;
+        }
+
         /**
          * Starts a cluster, which the caller must close. Returns when every broker is ready and every partition has a leader. After an
          * exception nothing is left running.
@@ -363,18 +393,24 @@ public final class FlotillaCluster implements AutoCloseable {
         private FlotillaCluster start(Cluster cluster, @Nullable Security security) {
             List<Port> ports =
                     Stream.generate(cluster::reservePort).limit(brokers).toList();
+            List<Port> registryPorts = Stream.generate(cluster::reservePort)
+                    .limit(schemaRegistry ? brokers : 0)
+                    .toList();
             for (int id = 1; id <= brokers; id++) {
                 Disk disk = disks == Disks.MEMORY ? Disk.inMemory() : Disk.temporary();
                 Map<String, String> all = BrokerDefaults.of(id, ports, disk, security);
                 all.putAll(properties);
                 all.putAll(brokerProperties.getOrDefault(id, Map.of()));
+                if (schemaRegistry) {
+                    all.put(OwnRegistry.LISTENER, registryPorts.get(id - 1).address());
+                }
                 try {
                     cluster.add(disk, all);
                 } catch (ConfigException e) {
                     throw new IllegalArgumentException(e.getMessage(), e);
                 }
             }
-            FlotillaCluster started = new FlotillaCluster(cluster, ports, security);
+            FlotillaCluster started = new FlotillaCluster(cluster, ports, registryPorts, security);
             started.startAll();
             started.partitions.create(List.copyOf(topics.values()));
             return started;

@@ -17,6 +17,7 @@ public final class FlotillaContainer extends GenericContainer<FlotillaContainer>
     private static final int HOST_PORT = 9092;
     private static final int NETWORK_PORT = 19092;
     private static final int HTTP_PORT = 9644;
+    private static final int REGISTRY_PORT = 8081;
 
     /** Docker chooses the host's port only when the container starts, so the broker waits for this file to learn its addresses. */
     private static final String ADDRESSES = "/tmp/advertised-listeners";
@@ -48,6 +49,19 @@ public final class FlotillaContainer extends GenericContainer<FlotillaContainer>
     public FlotillaContainer withProperty(String name, String value) {
         String variable = name.replace("_", "__").replace("-", "___").replace('.', '_');
         return withEnv("FLOTILLA_" + variable.toUpperCase(Locale.ROOT), value);
+    }
+
+    /** Turns on the schema registry, before the container starts. Other containers reach it on port 8081. */
+    public FlotillaContainer withSchemaRegistry() {
+        addExposedPort(REGISTRY_PORT);
+        return withProperty("schema.registry.listener", "0.0.0.0:" + REGISTRY_PORT);
+    }
+
+    /**
+     * Returns {@code schema.registry.url} for clients on the host, once a container {@link #withSchemaRegistry} has started.
+     */
+    public String getSchemaRegistryUrl() {
+        return "http://" + getHost() + ":" + getMappedPort(REGISTRY_PORT);
     }
 
     /**

@@ -72,6 +72,9 @@ final class FlotillaExtension implements BeforeAllCallback, BeforeEachCallback, 
             }
             builder.property(nameAndValue[0].strip(), nameAndValue[1].strip());
         }
+        if (wanted.schemaRegistry()) {
+            builder.schemaRegistry();
+        }
         if (wanted.secure() || wanted.users().length > 0) {
             builder.secure(wanted.users());
         }

@@ -72,6 +72,16 @@ final class Security {
                 "User:" + ADMIN);
     }
 
+    Map<String, String> serializerProperties() {
+        return Map.of(
+                "basic.auth.credentials.source",
+                "SASL_INHERIT",
+                "schema.registry.ssl.truststore.type",
+                "PEM",
+                "schema.registry.ssl.truststore.certificates",
+                certificate.authorityPem());
+    }
+
     Map<String, String> clientProperties(String user) {
         String password = passwords.get(user);
         if (password == null) {

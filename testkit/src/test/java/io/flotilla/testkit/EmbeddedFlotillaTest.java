@@ -4,9 +4,15 @@ import static io.flotilla.testkit.Clients.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.flotilla.schemas.client.RegistryClient;
+import io.flotilla.schemas.client.RegistryHttp;
+import io.flotilla.schemas.client.SchemaText;
+import io.flotilla.schemas.model.SchemaType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
@@ -24,6 +30,19 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs small test classes in a JUnit of their own, in parallel, and looks at what they were given. */
 class EmbeddedFlotillaTest {
+    @Test
+    void servesTheSchemaRegistryOnRequest(@EmbeddedFlotilla(schemaRegistry = true) FlotillaCluster cluster) {
+        RegistryClient registry = new RegistryClient(
+                new RegistryHttp(List.of(cluster.schemaRegistryUrl()), null, Duration.ofSeconds(60)).with(Map.of()));
+        registry.register("orders-value", new SchemaText(SchemaType.AVRO, "\"int\"", List.of()), false);
+
+        cluster.kill(1);
+        cluster.restart(1);
+
+        assertThat(registry.subjects(false)).containsExactly("orders-value");
+        assertThat(cluster.clientProperties()).containsEntry("schema.registry.url", cluster.schemaRegistryUrl());
+    }
+
     private static final int PARALLEL = 4;
     private static final Set<FlotillaCluster> GIVEN = ConcurrentHashMap.newKeySet();
 

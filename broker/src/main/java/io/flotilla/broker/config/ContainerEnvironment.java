@@ -26,7 +26,7 @@ final class ContainerEnvironment {
 
     /** Variables that the scripts and commands read, and those that describe an image. */
     private static final Pattern NOT_A_PROPERTY =
-            Pattern.compile("FLOTILLA_(HEAP|OPTS|NO_BUILD|BOOTSTRAP|COMMAND_CONFIG)"
+            Pattern.compile("FLOTILLA_(HEAP|OPTS|NO_BUILD|BOOTSTRAP|COMMAND_CONFIG|REGISTRY)"
                     + "|KAFKA_(HEAP_OPTS|LOG4J_ROOT_LOGLEVEL|VERSION|HOME)");
 
     /** Kubernetes and Docker links describe each service whose name starts with flotilla or kafka in such variables. */

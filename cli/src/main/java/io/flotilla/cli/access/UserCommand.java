@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -89,12 +90,15 @@ public final class UserCommand implements Runnable {
             checkWritable(out, replace);
         }
         String password = out != null && passwordFile == null ? Credentials.randomSecret() : password(passwordFile);
-        Map<String, String> properties = out == null ? Map.of() : cluster.propertiesFor(name, password);
+        Map<String, String> properties = out == null ? new HashMap<>() : cluster.propertiesFor(name, password);
         try (KafkaClient client = cluster.connect()) {
             Users users = new Users(client);
             boolean exists = users.list().containsKey(name);
             if (exists && !replace) {
                 throw new CommandException("user " + name + " exists; to change the password, add --replace");
+            }
+            if (out != null) {
+                properties.putAll(cluster.registryProperties(client));
             }
             users.setPassword(name, password);
             spec.commandLine().getOut().println((exists ? "Changed the password of user " : "Created user ") + name);

@@ -9,6 +9,7 @@ import io.flotilla.cli.local.LocalClusterException;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.KafkaClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,8 +20,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,6 +84,11 @@ final class ClusterStartCommand implements Callable<Integer> {
     private boolean secure;
 
     @Option(
+            names = "--schema-registry",
+            description = "Turn on the schema registry, at the port 1011 below each broker's (8081). It stays on.")
+    private boolean schemaRegistry;
+
+    @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
             description = "Set a property in the server.properties of all brokers. Repeatable.")
@@ -100,10 +108,13 @@ final class ClusterStartCommand implements Callable<Integer> {
         boolean isNew = clean || found.brokers().isEmpty();
         LocalCluster cluster = isNew ? create(found, settings) : change(found, settings);
         cluster.requireValid();
+        if (schemaRegistry) {
+            cluster = cluster.withSchemaRegistry();
+        }
         if (cluster.running().size() == cluster.brokers().size()
                 && cluster.brokers().stream().allMatch(LocalBroker::ready)) {
             out().println("Already running: bootstrap.servers=" + cluster.bootstrap());
-            printConsole(cluster);
+            printAddresses(cluster);
             return 0;
         }
         out().println("Starting " + ClusterCommand.count(cluster) + " in " + cluster.dir());
@@ -126,6 +137,11 @@ final class ClusterStartCommand implements Callable<Integer> {
             LocalCluster.delete(old.dir());
         }
         LocalCluster.requirePorts(count, port);
+        if (schemaRegistry && !settings.containsKey(OwnRegistry.LISTENER)) {
+            for (int id = 1; id <= count; id++) {
+                LocalCluster.freeRegistryAddress(id, port + id - 1);
+            }
+        }
         try {
             return plan.create();
         } catch (AccessDeniedException e) {
@@ -242,7 +258,7 @@ final class ClusterStartCommand implements Callable<Integer> {
                 cluster.isSecure() || first.address().port() == DEFAULT_PORT ? "" : " --bootstrap " + first.address();
         out.println();
         out.println("Flotilla is ready: bootstrap.servers=" + cluster.bootstrap());
-        printConsole(cluster);
+        printAddresses(cluster);
         if (cluster.isSecure()) {
             out.println("Clients need SASL_SSL and ACLs. They must trust " + cluster.caFile());
             out.println("The super user's client properties are in " + cluster.adminFile());
@@ -264,14 +280,19 @@ final class ClusterStartCommand implements Callable<Integer> {
         out.println("  bin/flotilla cluster stop" + parent.dirOption());
     }
 
-    /** Every broker has the same console, so the others still show the cluster when the first is down. */
-    private void printConsole(LocalCluster cluster) {
+    /** Every broker serves the same, so the others still show the cluster when the first is down. */
+    private void printAddresses(LocalCluster cluster) {
+        printUrls("Console", cluster, LocalBroker::consoleUrl);
+        printUrls("Schema registry", cluster, LocalBroker::registryUrl);
+    }
+
+    private void printUrls(String what, LocalCluster cluster, Function<LocalBroker, Optional<String>> url) {
         List<String> urls = cluster.brokers().stream()
-                .flatMap(broker -> broker.consoleUrl().stream())
+                .flatMap(broker -> url.apply(broker).stream())
                 .toList();
         if (!urls.isEmpty()) {
             String others = String.join(", ", urls.subList(1, urls.size()));
-            out().println("Console: " + urls.get(0) + (others.isEmpty() ? "" : " (also " + others + ")"));
+            out().println(what + ": " + urls.get(0) + (others.isEmpty() ? "" : " (also " + others + ")"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.flotilla.cli.local;
 
+import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,7 @@ public final class ClusterGrowth {
         int lastId = firstId + count - 1;
         List<HostPort> addresses = new ArrayList<>(List.of(template.config().listener(), template.metricsAddress()));
         template.consoleAddress().ifPresent(addresses::add);
+        template.registryAddress().ifPresent(addresses::add);
         int highestPort = addresses.stream().mapToInt(HostPort::port).max().orElseThrow() + lastId - template.id();
         if (lastId > LocalCluster.MAX_ID || highestPort > MAX_PORT) {
             throw new LocalClusterException(
@@ -71,6 +73,10 @@ public final class ClusterGrowth {
             Optional<HostPort> console = template.consoleAddress();
             if (console.isPresent()) {
                 own.put(LocalCluster.CONSOLE, shifted(console.get(), id).toString());
+            }
+            Optional<HostPort> registry = template.registryAddress();
+            if (registry.isPresent()) {
+                own.put(OwnRegistry.LISTENER, shifted(registry.get(), id).toString());
             }
             own.put(LocalCluster.VOTERS, cluster.voters());
             own.put("log.dirs", dir.resolve("data").toString());

@@ -2,6 +2,7 @@ package io.flotilla.cli.local;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.RegistryListener;
 import io.flotilla.broker.config.listeners.SecurityProtocol;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.ConsoleProperties;
@@ -117,6 +118,15 @@ public final class LocalBroker {
         return ConsoleSettings.of(config()).map(ConsoleSettings::url);
     }
 
+    /** Where serializers connect; nothing if the schema registry is off. */
+    public Optional<String> registryUrl() {
+        return RegistryListener.of(config()).map(RegistryListener::localUrl);
+    }
+
+    Optional<HostPort> registryAddress() {
+        return RegistryListener.of(config()).map(RegistryListener::bind);
+    }
+
     Optional<HostPort> consoleAddress() {
         return Optional.ofNullable(config().get(ConsoleProperties.LISTENER));
     }
@@ -181,6 +191,7 @@ public final class LocalBroker {
         requireFree(id, config().listener());
         requireFree(id, metricsAddress());
         consoleAddress().ifPresent(address -> requireFree(id, address));
+        registryAddress().ifPresent(address -> requireFree(id, address));
     }
 
     /** @throws LocalClusterException when another program holds a port that a broker needs */

@@ -1,6 +1,7 @@
 package io.flotilla.cli.local;
 
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,9 @@ public final class LocalCluster {
     /** A broker's console is this many ports above its clients: 9744 for 9092. */
     public static final int CONSOLE_OFFSET = 652;
 
+    /** A broker's schema registry is this many ports below its clients: 8081 for 9092. */
+    public static final int REGISTRY_OFFSET = 1_011;
+
     /** More on one machine only cost memory: five already survive two failures. */
     public static final int MAX_BROKERS = 7;
 
@@ -43,6 +47,7 @@ public final class LocalCluster {
             "advertised.listeners",
             "metrics.listener",
             CONSOLE,
+            OwnRegistry.LISTENER,
             "log.dir",
             "log.dirs",
             "logging.file");
@@ -96,7 +101,8 @@ public final class LocalCluster {
     public static void requireShared(Map<String, String> settings, int count) {
         List<String> problems = PER_BROKER.stream()
                 .filter(name -> count > 1 && settings.containsKey(name))
-                .filter(name -> !(name.equals(CONSOLE) && "".equals(settings.get(name))))
+                .filter(name ->
+                        !(List.of(CONSOLE, OwnRegistry.LISTENER).contains(name) && "".equals(settings.get(name))))
                 .map(name -> "--set " + name + ": each broker needs its own value; edit the server.properties files")
                 .toList();
         if (!problems.isEmpty()) {
@@ -129,6 +135,40 @@ public final class LocalCluster {
             broker.write(settings);
         }
         return open(dir);
+    }
+
+    /**
+     * Turns the schema registry on in the files of the brokers that lack it, and returns the changed cluster.
+     *
+     * @throws LocalClusterException if one of them runs, or a port is taken; nothing is changed then
+     */
+    public LocalCluster withSchemaRegistry() throws IOException {
+        Map<LocalBroker, Map<String, String>> changes = new LinkedHashMap<>();
+        for (LocalBroker broker : brokers) {
+            if (broker.registryAddress().isEmpty()) {
+                if (broker.process().isPresent()) {
+                    throw new LocalClusterException("broker " + broker.id()
+                            + " runs without the schema registry; stop the cluster first: flotilla cluster stop");
+                }
+                HostPort address =
+                        freeRegistryAddress(broker.id(), broker.address().port());
+                changes.put(broker, Map.of(OwnRegistry.LISTENER, address.toString()));
+            }
+        }
+        for (Map.Entry<LocalBroker, Map<String, String>> change : changes.entrySet()) {
+            change.getKey().write(change.getValue());
+        }
+        return open(dir);
+    }
+
+    /** Returns where the schema registry of a broker with this client port listens, or throws {@link LocalClusterException}. */
+    public static HostPort freeRegistryAddress(int id, int clientPort) {
+        if (clientPort <= REGISTRY_OFFSET) {
+            throw new LocalClusterException("--schema-registry needs a --base-port above " + REGISTRY_OFFSET);
+        }
+        HostPort address = new HostPort(HOST, clientPort - REGISTRY_OFFSET);
+        LocalBroker.requireFree(id, address);
+        return address;
     }
 
     /** Marks brokers so that they are not started again, drops them from the others' files, and returns the smaller cluster. Their data stays. */

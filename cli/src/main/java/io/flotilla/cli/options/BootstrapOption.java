@@ -1,6 +1,7 @@
 package io.flotilla.cli.options;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import java.nio.file.Path;
@@ -67,15 +68,27 @@ public final class BootstrapOption {
         return config.forUser(bootstrap(config), user, password);
     }
 
+    /** Returns the client properties with which a user of this listener reaches the cluster's schema registry, if this user can find it. */
+    public Map<String, String> registryProperties(KafkaClient client) {
+        CommandConfig config = config();
+        try {
+            return config == null
+                    ? Map.of()
+                    : config.forRegistry(OwnRegistry.urls(client, config.security(this::warn)));
+        } catch (ClientException e) {
+            return Map.of();
+        }
+    }
+
     /** A command may connect many times. */
-    private void warn(String warning) {
+    void warn(String warning) {
         if (warned.add(warning)) {
             spec.commandLine().getErr().println("warning: " + warning);
             spec.commandLine().getErr().flush();
         }
     }
 
-    private CommandConfig config() {
+    CommandConfig config() {
         return commandConfig == null || commandConfig.isEmpty() ? null : new CommandConfig(Path.of(commandConfig));
     }
 

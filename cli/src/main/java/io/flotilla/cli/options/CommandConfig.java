@@ -90,6 +90,26 @@ public final class CommandConfig {
         return copy;
     }
 
+    /** Returns what serializers need to reach the cluster's own registry with the Kafka login; nothing without URLs. */
+    Map<String, String> forRegistry(List<String> urls) {
+        Map<String, String> added = new LinkedHashMap<>();
+        if (!urls.isEmpty()) {
+            added.put(Registries.URL, String.join(",", urls));
+            added.put(Registries.SOURCE, Registries.INHERIT);
+            properties.forEach((name, value) -> {
+                if (name.startsWith("ssl.truststore.")) {
+                    added.put(Registries.PREFIX + name, value);
+                }
+            });
+        }
+        return added;
+    }
+
+    /** Returns a value; empty if it is unset. */
+    String property(String name) {
+        return properties.getOrDefault(name, "");
+    }
+
     boolean usesScram() {
         return protocol().startsWith("SASL")
                 && ScramMechanism.ofName(mechanism()).isPresent();

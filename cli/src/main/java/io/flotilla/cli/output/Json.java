@@ -17,6 +17,9 @@ public final class Json {
 
     private Json() {}
 
+    /** Text that is JSON already. */
+    public record Raw(String json) {}
+
     /** Builds an object from names and values in turn. It keeps their order, takes null values and can be added to. */
     public static Map<String, Object> object(Object... namesAndValues) {
         Map<String, Object> object = new LinkedHashMap<>();
@@ -61,6 +64,8 @@ public final class Json {
                 write(items.next(), inner);
                 return items.hasNext();
             });
+        } else if (value instanceof Raw raw) {
+            out.append(raw.json());
         } else if (value == null || value instanceof Number || value instanceof Boolean) {
             out.append(value);
         } else {

@@ -2,6 +2,7 @@ package io.flotilla.cli.records;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.PatientOutput;
@@ -59,6 +60,9 @@ public final class ConsumeCommand implements Runnable {
 
     @Mixin
     private BootstrapOption cluster;
+
+    @Mixin
+    private RegistryOptions registry;
 
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics' names.")
     private List<String> topics;
@@ -128,6 +132,18 @@ public final class ConsumeCommand implements Runnable {
 
     @Option(names = "--json", description = "Print each record as a line of JSON, which `produce --json` reads.")
     private boolean json;
+
+    @Option(
+            names = "--decode",
+            description =
+                    "Print keys and values that name a schema as JSON. What fails is printed as hex, with a warning.")
+    private boolean decode;
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "With --decode, the registry's context that has the schemas.")
+    private String context = ".";
 
     private RecordFormat.Part format;
     private boolean reachedEnd;
@@ -209,11 +225,15 @@ public final class ConsumeCommand implements Runnable {
         usage.require(
                 !untilEnd || !(start() instanceof Position.End),
                 "--until-end needs --from-beginning, --from-time, --last or --offset");
+        usage.require(decode || usage.given("--registry", "--context") == 0, "--registry and --context need --decode");
         topics = topics.stream().distinct().toList();
+        Decoding decoding = decode ? new Decoding(registry.connect(cluster), context, this::warn) : null;
         try {
             UnaryOperator<RecordFormat.Part> shown =
                     spec.commandLine().getOut() instanceof TerminalWriter ? RecordFormat::escaping : part -> part;
-            format = json ? shown.apply(RecordJson::write) : new RecordFormat(pattern, shown)::write;
+            format = json
+                    ? shown.apply((from, record, to) -> RecordJson.write(from, record, decoding, to))
+                    : new RecordFormat(pattern, shown, decoding)::write;
         } catch (IllegalArgumentException e) {
             usage.require(false, "--format: " + e.getMessage());
         }

@@ -2,11 +2,14 @@ package io.flotilla.cli.records;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
+import io.flotilla.schemas.client.RegistryClient;
+import io.flotilla.schemas.client.Subjects;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordHeader;
 import java.io.IOException;
@@ -15,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,6 +48,9 @@ public final class ProduceCommand implements Runnable {
 
     @Mixin
     private BootstrapOption cluster;
+
+    @Mixin
+    private RegistryOptions registry;
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String topic;
@@ -100,7 +108,34 @@ public final class ProduceCommand implements Runnable {
             description = "One of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Compression compression;
 
+    @Option(
+            names = "--encode",
+            description =
+                    "Each value is JSON; encode it with the schema of the subject TOPIC-value. Blank lines are skipped.")
+    private boolean encode;
+
+    @Option(names = "--subject", paramLabel = "SUBJECT", description = "Like --encode, with this subject.")
+    private String subject;
+
+    @Option(names = "--schema-version", paramLabel = "N", description = "The version for values (default: the newest).")
+    private Integer schemaVersion;
+
+    @Option(
+            names = "--message",
+            paramLabel = "NAME",
+            description = "The Protobuf message of values (default: the first).")
+    private String message;
+
+    @Option(
+            names = "--key-subject",
+            paramLabel = "SUBJECT",
+            description = "Each key is JSON; encode it with this subject's newest schema.")
+    private String keySubject;
+
     private final List<RecordHeader> headers = new ArrayList<>();
+
+    /** By what they encode: key or value. */
+    private final Map<String, Encoding> encodings = new TreeMap<>();
 
     public ProduceCommand(InputStream in) {
         this.in = in;
@@ -138,11 +173,12 @@ public final class ProduceCommand implements Runnable {
     @Override
     public void run() {
         checkUsage();
+        loadSchemas();
         try (KafkaClient client = cluster.connect()) {
             LineReader lines = new LineReader(in, raw);
             // Before the topic is created, so that refused input leaves nothing behind.
             byte[] first = raw ? lines.next() : TextLines.first(lines);
-            if (first != null && json) {
+            if (first != null && (json || !encodings.isEmpty())) {
                 parse(first, lines.count());
             }
             produce(client, first, lines);
@@ -158,10 +194,38 @@ public final class ProduceCommand implements Runnable {
         usage.require(!tombstones || keySeparator != null, "--tombstones needs --key-separator");
         usage.require(!keepPartitions || json, "--keep-partitions needs --json");
         usage.require(partition == null || partition >= 0, "--partition must be 0 or more");
+        encode |= subject != null;
+        usage.require(
+                encode || usage.given("--schema-version", "--message") == 0,
+                "--schema-version and --message need --encode");
+        usage.require(encode || keySubject != null || usage.given("--registry") == 0, "--registry needs --encode");
+        usage.require(
+                keySubject == null || json || keySeparator != null, "--key-subject needs --key-separator or --json");
+        usage.requirePositive("--schema-version", schemaVersion, Integer.MAX_VALUE);
         for (String header : headerOptions) {
             int equals = header.indexOf('=');
             usage.require(equals > 0, "--header takes NAME=VALUE, but was '" + header + "'");
             headers.add(RecordHeader.of(header.substring(0, equals), header.substring(equals + 1)));
+        }
+    }
+
+    private void loadSchemas() {
+        if (!encode && keySubject == null) {
+            return;
+        }
+        RegistryClient schemas = registry.connect(cluster);
+        if (keySubject != null) {
+            encodings.put("key", new Encoding(schemas, true, keySubject, null, null));
+        }
+        if (encode) {
+            encodings.put(
+                    "value",
+                    new Encoding(
+                            schemas,
+                            false,
+                            subject == null ? Subjects.of(topic, false) : subject,
+                            schemaVersion,
+                            message));
         }
     }
 
@@ -211,6 +275,14 @@ public final class ProduceCommand implements Runnable {
 
     /** Returns the record of a line, or null for a blank line that is skipped. */
     private NewRecord parse(byte[] line, long number) {
+        NewRecord record = encode && TextLines.isBlank(line) ? null : split(line, number);
+        for (Encoding encoding : encodings.values()) {
+            record = record == null ? null : encoding.encode(record, number);
+        }
+        return record;
+    }
+
+    private NewRecord split(byte[] line, long number) {
         if (json) {
             return TextLines.isBlank(line) ? null : parseJson(line, number);
         }
@@ -232,7 +304,7 @@ public final class ProduceCommand implements Runnable {
 
     private NewRecord parseJson(byte[] line, long number) {
         try {
-            NewRecord read = RecordJson.read(line);
+            NewRecord read = RecordJson.read(line, encodings.keySet());
             List<RecordHeader> all =
                     Stream.concat(read.headers().stream(), headers.stream()).toList();
             return new NewRecord(

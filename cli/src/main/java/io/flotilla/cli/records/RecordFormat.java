@@ -13,13 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Writes records as a pattern says, with kcat's letters. Keys and values go out as the bytes they are. */
+/** Writes records as a pattern says, with kcat's letters. Keys and values go out as the bytes they are, unless they are decoded. */
 final class RecordFormat {
     /** For help texts. */
     static final String LETTERS = "%%s value, %%k key, %%h headers, %%t topic, %%p partition, %%o offset,"
             + " %%T timestamp, \\n newline, \\t tab";
 
     private final List<Part> parts = new ArrayList<>();
+    private final Decoding decoding;
 
     /** Writes a record, or a part of it. */
     interface Part {
@@ -28,9 +29,11 @@ final class RecordFormat {
 
     /**
      * @param fields wraps what each letter writes, but not the pattern's own text
+     * @param decoding null to leave keys and values as they are
      * @throws IllegalArgumentException when the pattern has an unknown letter
      */
-    RecordFormat(String pattern, UnaryOperator<Part> fields) {
+    RecordFormat(String pattern, UnaryOperator<Part> fields, Decoding decoding) {
+        this.decoding = decoding;
         StringBuilder literal = new StringBuilder();
         for (int i = 0; i < pattern.length(); i++) {
             char c = pattern.charAt(i);
@@ -86,8 +89,12 @@ final class RecordFormat {
 
     private Part part(char letter) {
         return switch (letter) {
-            case 's' -> (partition, record, out) -> write(record.value(), out);
-            case 'k' -> (partition, record, out) -> write(record.key(), out);
+            case 's' ->
+                (partition, record, out) ->
+                        write(decoding == null ? record.value() : decoding.text(partition, record, false), out);
+            case 'k' ->
+                (partition, record, out) ->
+                        write(decoding == null ? record.key() : decoding.text(partition, record, true), out);
             case 'h' -> (partition, record, out) -> writeHeaders(record.headers(), out);
             case 't' -> (partition, record, out) -> write(partition.topic(), out);
             case 'p' -> (partition, record, out) -> write(Integer.toString(partition.partition()), out);

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.flotilla.cli.output.Json;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -39,19 +41,24 @@ final class RecordJson {
     private final byte[] line;
     private final JsonParser parser;
 
-    private RecordJson(byte[] line, JsonParser parser) {
+    /** Which of key and value a schema will encode. Their strings keep the quotes. */
+    private final Set<String> encoded;
+
+    private RecordJson(byte[] line, JsonParser parser, Set<String> encoded) {
+        this.encoded = encoded;
         this.line = line;
         this.parser = parser;
     }
 
-    static void write(TopicPartition partition, Record record, OutputStream out) throws IOException {
+    static void write(TopicPartition partition, Record record, @Nullable Decoding decoding, OutputStream out)
+            throws IOException {
         Map<String, @Nullable Object> fields = Json.object(
                 "topic", partition.topic(),
                 "partition", partition.partition(),
                 "offset", record.offset(),
                 "timestamp", record.timestamp());
-        put(fields, "key", record.key());
-        put(fields, "value", record.value());
+        put(fields, "key", record.key(), decoding == null ? null : decoding.decode(partition, record, true));
+        put(fields, "value", record.value(), decoding == null ? null : decoding.decode(partition, record, false));
         List<Map<String, @Nullable Object>> headers = new ArrayList<>();
         for (RecordHeader header : record.headers()) {
             Map<String, @Nullable Object> pair = Json.object("key", header.key());
@@ -60,6 +67,24 @@ final class RecordJson {
         }
         fields.put("headers", headers);
         out.write((Json.line(fields) + "\n").getBytes(UTF_8));
+    }
+
+    private static void put(
+            Map<String, @Nullable Object> fields, String name, @Nullable ByteBuf bytes, @Nullable Decoded decoded) {
+        if (decoded == null) {
+            put(fields, name, bytes);
+        } else if (decoded.json() == null) {
+            fields.put(name + "Base64", Base64.getEncoder().encodeToString(ByteBufUtil.getBytes(bytes)));
+            fields.put(name + "Error", "schema " + decoded.schemaId() + ": " + decoded.problem());
+        } else {
+            String id = decoded.schemaId();
+            Map<String, @Nullable Object> schema =
+                    id.contains("-") ? Json.object("guid", id) : Json.object("id", Integer.valueOf(id));
+            schema.put("subject", decoded.subject());
+            schema.put("version", decoded.subject() == null ? null : decoded.version());
+            fields.put(name, new Json.Raw(decoded.json()));
+            fields.put(name + "Schema", schema);
+        }
     }
 
     private static void put(Map<String, @Nullable Object> fields, String name, @Nullable ByteBuf bytes) {
@@ -78,8 +103,13 @@ final class RecordJson {
 
     /** @throws IllegalArgumentException if the line is not a record; the message says why */
     static NewRecord read(byte[] line) {
+        return read(line, Set.of());
+    }
+
+    /** @param encoded which of {@code key} and {@code value} to return as JSON */
+    static NewRecord read(byte[] line, Set<String> encoded) {
         try (JsonParser parser = FACTORY.createParser(line)) {
-            return new RecordJson(line, parser).record();
+            return new RecordJson(line, parser, encoded).record();
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e.getOriginalMessage().replaceAll("(?s) \\(start marker.*", ""), e);
         } catch (IOException e) {
@@ -100,15 +130,23 @@ final class RecordJson {
         for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
             boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;
             switch (field) {
-                case "key", "keyBase64" -> key = bytes(field);
+                case "key", "keyBase64" -> key = data(field);
                 case "value", "valueBase64" -> {
-                    value = bytes(field);
+                    value = data(field);
                     hasValue = true;
                 }
                 case "headers" -> headers = isNull ? List.of() : headers();
                 case "partition" -> partition = isNull ? null : (int) number(field, 0, Integer.MAX_VALUE);
                 case "timestamp" -> timestamp = isNull ? null : number(field, -1, Long.MAX_VALUE);
-                case "topic", "offset" -> parser.skipChildren();
+                case "topic", "offset", "keyError", "valueError" -> parser.skipChildren();
+                case "keySchema", "valueSchema" -> {
+                    String part = field.replace("Schema", "");
+                    require(
+                            encoded.contains(part),
+                            "its " + part + " was decoded; encode it again with "
+                                    + (part.equals("key") ? "--key-subject" : "--encode"));
+                    parser.skipChildren();
+                }
                 default ->
                     throw new IllegalArgumentException("unknown field '" + field
                             + "'; use key, keyBase64, value, valueBase64, headers, timestamp and partition");
@@ -140,6 +178,15 @@ final class RecordJson {
             headers.add(new RecordHeader(new String(key, UTF_8), value == null ? null : Unpooled.wrappedBuffer(value)));
         }
         return headers;
+    }
+
+    private byte @Nullable [] data(String field) throws IOException {
+        require(
+                !field.endsWith("Base64") || !encoded.contains(field.replace("Base64", "")),
+                field + " cannot be encoded; give JSON");
+        return encoded.contains(field) && parser.currentToken() == JsonToken.VALUE_STRING
+                ? Json.line(parser.getText()).getBytes(UTF_8)
+                : bytes(field);
     }
 
     /** A string gives its text. Any other JSON value gives itself, as it was written. */

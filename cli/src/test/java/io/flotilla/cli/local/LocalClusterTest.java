@@ -57,6 +57,19 @@ class LocalClusterTest {
     }
 
     @Test
+    void theSchemaRegistryMovesWithTheBasePortAndStaysOn() throws Exception {
+        assertThat(LocalCluster.create(dir, 1, basePort).brokers().get(0).registryUrl())
+                .isEmpty();
+
+        LocalCluster.open(dir).withSchemaRegistry();
+        LocalCluster grown = new ClusterGrowth(LocalCluster.open(dir), 1).create();
+
+        assertThat(grown.brokers())
+                .map(broker -> broker.registryUrl().orElseThrow())
+                .containsExactly("http://127.0.0.1:" + (basePort - 1011), "http://127.0.0.1:" + (basePort - 1010));
+    }
+
+    @Test
     void theFilesOfANewClusterNameAllItsBrokers() throws Exception {
         LocalCluster cluster = LocalCluster.create(dir, 5, 19_000);
 
@@ -203,6 +216,8 @@ class LocalClusterTest {
     private static int freePorts() throws IOException {
         for (int port = 21_000; port < 40_000; port += 10) {
             if (free(port)
+                    && free(port - LocalCluster.REGISTRY_OFFSET)
+                    && free(port + 1 - LocalCluster.REGISTRY_OFFSET)
                     && free(port + 1)
                     && free(port + LocalCluster.CONSOLE_OFFSET)
                     && free(port + 1 + LocalCluster.CONSOLE_OFFSET)

@@ -31,6 +31,7 @@ class RecordJsonTest {
             RecordJson.write(
                     new TopicPartition("t", 3),
                     new Record(7, i, Unpooled.wrappedBuffer(key), Unpooled.wrappedBuffer(value), headers),
+                    null,
                     out);
 
             NewRecord read = RecordJson.read(out.toByteArray());

@@ -2,6 +2,8 @@ package io.flotilla.client.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordCursor;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -9,6 +11,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +24,11 @@ final class RecordMatcher {
     /** What a header counts toward the limit besides its name and value. */
     private static final int HEADER_OVERHEAD_BYTES = 16;
 
-    private final int partition;
+    private final TopicPartition partition;
     private final RecordQuery query;
     private final ByteBuf needle;
 
-    RecordMatcher(int partition, RecordQuery query) {
+    RecordMatcher(TopicPartition partition, RecordQuery query) {
         this.partition = partition;
         this.query = query;
         this.needle = Unpooled.wrappedBuffer(query.search().getBytes(UTF_8));
@@ -33,32 +36,51 @@ final class RecordMatcher {
 
     boolean matches(RecordCursor record) {
         return query.search().isEmpty()
-                || contains(record.key())
-                || contains(record.value())
+                || contains(record.key(), true, record)
+                || contains(record.value(), false, record)
                 || headers(record).stream()
                         .anyMatch(header -> header.key().contains(query.search()) || contains(header.value()));
     }
 
-    Found.Preview preview(RecordCursor record) {
+    /** Copies the record. Decoding waits for the call, because a backward read drops most of what it has matched. */
+    Supplier<Found> preview(RecordCursor record) {
+        Record copy = new Record(record.offset(), record.timestamp(), record.key(), record.value(), headers(record))
+                .detached();
+        int headerCount = record.headerCount();
+        return () -> preview(copy, headerCount);
+    }
+
+    private Found preview(Record record, int headerCount) {
         List<Found.Header> headers = new ArrayList<>();
         int left = query.excerptBytes() / 4;
-        for (RecordHeader header : headers(record)) {
+        for (RecordHeader header : record.headers()) {
             left -= header.key().length() + HEADER_OVERHEAD_BYTES;
             if (left < 0) {
                 break;
             }
-            Excerpt value = Excerpt.of(header.value(), left);
+            Excerpt value = Excerpt.of(header.value(), null, left);
             left -= value == null ? 0 : value.head().length;
             headers.add(new Found.Header(header.key(), value));
         }
         return new Found.Preview(
-                partition,
+                partition.partition(),
                 record.offset(),
                 record.timestamp(),
-                Excerpt.of(record.key(), query.excerptBytes() / 4),
-                Excerpt.of(record.value(), query.excerptBytes()),
+                Excerpt.of(record.key(), decode(record.key(), true, record.headers()), query.excerptBytes() / 4),
+                Excerpt.of(record.value(), decode(record.value(), false, record.headers()), query.excerptBytes()),
                 headers,
-                record.headerCount());
+                headerCount);
+    }
+
+    private @Nullable Decoded decode(@Nullable ByteBuf bytes, boolean isKey, List<RecordHeader> headers) {
+        return bytes == null ? null : query.decoder().decode(partition.topic(), isKey, bytes, headers);
+    }
+
+    private boolean contains(@Nullable ByteBuf bytes, boolean isKey, RecordCursor record) {
+        Decoded decoded = decode(bytes, isKey, headers(record));
+        return (decoded == null || decoded.json() == null)
+                ? contains(bytes)
+                : decoded.json().contains(query.search());
     }
 
     private boolean contains(@Nullable ByteBuf bytes) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * @param excerptBytes how much to keep of each value; a key gets a quarter of it, and so do all headers together
  * @param maxBytes stop after about so many bytes, fetched or decompressed
  * @param maxMillis stop after about this time
+ * @param decoder what it decodes is searched and kept instead of the bytes
  */
 @NullMarked
 public record RecordQuery(
@@ -20,7 +21,8 @@ public record RecordQuery(
         int maxRecords,
         int excerptBytes,
         long maxBytes,
-        long maxMillis) {
+        long maxMillis,
+        Decoder decoder) {
     /** Which way to read from a position. */
     public enum Direction {
         /** The record at the position, then newer ones. */

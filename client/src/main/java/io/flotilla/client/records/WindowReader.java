@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -98,12 +99,13 @@ record WindowReader(
 
     /** The progress through one response. */
     private final class Walk {
-        private final RecordMatcher matcher = new RecordMatcher(partition.partition(), query);
-        private final Deque<Found> found = new ArrayDeque<>();
+        private final RecordMatcher matcher = new RecordMatcher(partition, query);
+        private final Deque<Supplier<Found>> found = new ArrayDeque<>();
         private final long from;
         private final long to;
         private final AbortedBatches aborted;
         private long reached;
+        private long afterLastFound;
         private long usedBytes;
 
         Walk(long from, long to, AbortedBatches aborted) {
@@ -118,7 +120,7 @@ record WindowReader(
             if (!aborted.hides(batch) && batch.baseOffset() < to) {
                 examine(batch);
             }
-            reached = Math.min(to, isFull() ? found.getLast().nextOffset() : Math.max(reached, batch.nextOffset()));
+            reached = Math.min(to, isFull() ? afterLastFound : Math.max(reached, batch.nextOffset()));
             return reached < to && !isFull() && usedBytes < fetchBytes;
         }
 
@@ -161,7 +163,7 @@ record WindowReader(
         private void examine(RecordCursor records) {
             while (!isFull() && records.next() == RecordCursor.Step.RECORD && records.offset() < to) {
                 if (records.offset() >= from && matcher.matches(records)) {
-                    add(matcher.preview(records));
+                    add(matcher.preview(records), records.offset() + 1);
                 }
             }
             if (records.problem() != null) {
@@ -170,15 +172,17 @@ record WindowReader(
         }
 
         private void skip(RecordBatch batch) {
-            add(new Found.Oversized(
+            Found oversized = new Found.Oversized(
                     partition.partition(),
                     batch.baseOffset(),
                     batch.nextOffset(),
                     batch.maxTimestamp(),
-                    batch.sizeInBytes()));
+                    batch.sizeInBytes());
+            add(() -> oversized, oversized.nextOffset());
         }
 
-        private void add(Found one) {
+        private void add(Supplier<Found> one, long nextOffset) {
+            afterLastFound = nextOffset;
             if (found.size() == keep) {
                 found.removeFirst();
             }
@@ -195,7 +199,8 @@ record WindowReader(
                 throw ClientException.of(
                         ErrorCode.REQUEST_TIMED_OUT, "reading " + partition, "no records came in time");
             }
-            return new Window(List.copyOf(found), reached, usedBytes, Math.max(usedBytes, fetchedBytes));
+            return new Window(
+                    found.stream().map(Supplier::get).toList(), reached, usedBytes, Math.max(usedBytes, fetchedBytes));
         }
     }
 }

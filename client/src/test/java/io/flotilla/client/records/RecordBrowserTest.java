@@ -165,7 +165,10 @@ class RecordBrowserTest {
 
     private RecordBrowser browser(Direction direction, String search, long maxBytes) {
         return new RecordBrowser(
-                client, "t", new RecordQuery(direction, search, Isolation.READ_UNCOMMITTED, 20, 100, maxBytes, 60_000));
+                client,
+                "t",
+                new RecordQuery(
+                        direction, search, Isolation.READ_UNCOMMITTED, 20, 100, maxBytes, 60_000, Decoder.NONE));
     }
 
     private static List<Found> found(List<Page> pages) {

@@ -5,6 +5,7 @@ import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Visit;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A page of records, with the links that lead on from it.
@@ -12,8 +13,15 @@ import java.util.Map;
  * @param forward whether it lists the oldest first
  * @param partitions those that were read, in order
  * @param leftOut how many more were asked for than a page reads
+ * @param undecoded why some records that name a schema stayed bytes; null if none did
  */
-public record Listing(Page page, boolean forward, Rendering rendering, List<Integer> partitions, int leftOut) {
+public record Listing(
+        Page page,
+        boolean forward,
+        Rendering rendering,
+        List<Integer> partitions,
+        int leftOut,
+        @Nullable String undecoded) {
     /** Whether a limit on bytes or time, or a missing leader, ended the page before it was full. */
     public boolean stoppedEarly() {
         return page.remaining() > 0 && page.found().size() < RecordPages.MAX_RECORDS;

@@ -18,6 +18,10 @@ public final class Refusal extends RuntimeException {
         return new Refusal(400, message);
     }
 
+    public static Refusal denied(String message) {
+        return new Refusal(403, message);
+    }
+
     public static Refusal notFound(String message) {
         return new Refusal(404, message);
     }

@@ -4,6 +4,7 @@ import io.flotilla.client.connection.ClientSecurity;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A user who has logged in, or everyone who has not. Thread-safe. */
@@ -26,6 +27,10 @@ final class Session {
 
     String user() {
         return login == null ? "" : login.user();
+    }
+
+    Optional<ClientSecurity.Login> login() {
+        return Optional.ofNullable(login);
     }
 
     String csrfToken() {

@@ -5,6 +5,7 @@ import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.flotilla.broker.http.server.Request;
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -79,6 +80,16 @@ public final class Visit implements AutoCloseable {
     /** Returns the name of the user; empty if nobody has logged in. */
     public String user() {
         return session.user();
+    }
+
+    /** Returns the user's credentials, which only this cluster may see. */
+    public Optional<ClientSecurity.Login> login() {
+        return session.login();
+    }
+
+    /** Returns the browser's IP address. */
+    public String address() {
+        return request.remoteHost();
     }
 
     public boolean readOnly() {

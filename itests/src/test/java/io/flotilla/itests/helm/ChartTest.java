@@ -23,6 +23,7 @@ class ChartTest {
             auth: {secretName: users}
             external: {enabled: true, host: "broker-{id}.kafka.test", loadBalancerSourceRanges: [10.0.0.0/8]}
             console: {enabled: true, allowedHosts: [console.test]}
+            schemaRegistry: {enabled: true}
             tieredStorage: {url: "s3://bucket/prefix", region: eu-west-1, endpoint: "https://s3.test", secretName: s3}
             serviceMonitor: {enabled: true, labels: {release: prometheus}}
             serviceAccount: {annotations: {role: brokers}}
@@ -70,6 +71,25 @@ class ChartTest {
                 .isEqualTo("jaas");
         assertThat(chart.refusal("properties: {mirror.link.old.sasl.jaas.config: secret}"))
                 .contains(variable);
+    }
+
+    @Test
+    void theSchemaRegistryIsOnTheClientsServiceOnRequest() throws IOException {
+        Manifest off = chart.render("");
+        Manifest on = chart.render("schemaRegistry: {enabled: true}");
+
+        assertThat(off.file("server.properties")).doesNotContain("schema.registry");
+        assertThat(off.get("Service", "flotilla").at("/spec/ports")).hasSize(1);
+        assertThat(on.file("server.properties")).contains("schema.registry.listener=0.0.0.0:8081");
+        JsonNode port = Manifest.named(on.get("Service", "flotilla").at("/spec/ports"), "registry");
+        assertThat(Manifest.named(
+                                on.container().get("ports"),
+                                port.get("targetPort").asText())
+                        .get("containerPort")
+                        .asInt())
+                .isEqualTo(8081);
+        assertThat(chart.refusal("properties: {console.schema.registry.basic.auth.user.info: 'a:b'}"))
+                .contains("is a secret");
     }
 
     @Test

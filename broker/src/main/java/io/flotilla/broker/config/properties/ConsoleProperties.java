@@ -2,6 +2,7 @@ package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
 import java.util.List;
@@ -40,8 +41,45 @@ public final class ConsoleProperties {
             .byDefault("28800000")
             .doc("How long a login to the console lasts, in milliseconds.");
 
-    static final List<Property<?>> ALL =
-            List.of(LISTENER, READ_ONLY, ALLOWED_HOSTS, ALLOW_UNAUTHENTICATED, CLIENT_LISTENER, SESSION_LIFETIME_MS);
+    public static final Property<String> REGISTRY_URL = Property.parsed(
+                    "console.schema.registry.url",
+                    ValueType.STRING,
+                    "URLs without credentials",
+                    ConsoleProperties::withoutCredentials)
+            .emptyIsUnset()
+            .doc(
+                    "An [outside schema registry](../develop/schemas.md#outside-registries) for the console. Unset: the broker's own, if it is on.");
+
+    public static final Property<Secret> REGISTRY_USER_INFO =
+            Property.secret("console.schema.registry.basic.auth.user.info").doc("`USER:PASSWORD` for that registry.");
+
+    public static final Property<Secret> REGISTRY_TOKEN = Property.secret("console.schema.registry.bearer.auth.token")
+            .doc("A token for that registry, instead of a password.");
+
+    public static final Property<String> REGISTRY_TRUSTSTORE = Property.text(
+                    "console.schema.registry.ssl.truststore.location")
+            .emptyIsUnset()
+            .doc("A PEM file with the authorities of that registry's certificate. Unset: the JDK's.");
+
+    static final List<Property<?>> ALL = List.of(
+            LISTENER,
+            READ_ONLY,
+            ALLOWED_HOSTS,
+            ALLOW_UNAUTHENTICATED,
+            CLIENT_LISTENER,
+            SESSION_LIFETIME_MS,
+            REGISTRY_URL,
+            REGISTRY_USER_INFO,
+            REGISTRY_TOKEN,
+            REGISTRY_TRUSTSTORE);
 
     private ConsoleProperties() {}
+
+    /** Whoever may describe the broker sees this value. */
+    private static String withoutCredentials(String urls) {
+        if (urls.contains("@")) {
+            throw new IllegalArgumentException("put USER:PASSWORD into console.schema.registry.basic.auth.user.info");
+        }
+        return urls;
+    }
 }

@@ -108,12 +108,15 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
         message.headers()
                 .forEach(header -> headers.merge(
                         header.getKey().toLowerCase(Locale.ROOT), header.getValue(), (a, b) -> a + "; " + b));
+        String address = RelayedAddress.of(
+                headers.remove(RelayedAddress.HEADER),
+                channel.remoteAddress().getAddress().getHostAddress());
         return new Request(
                 message.method().name(),
                 message.uri(),
                 headers,
                 message.content().toString(StandardCharsets.UTF_8),
-                channel.remoteAddress().getAddress().getHostAddress(),
+                address,
                 certificate());
     }
 

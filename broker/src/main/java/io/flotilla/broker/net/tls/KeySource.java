@@ -38,7 +38,12 @@ public record KeySource(String name, String content) {
         if (file == null) {
             return null;
         }
-        String name = file + " (" + settings.key(location) + ")";
+        return read(file, settings.key(location), files);
+    }
+
+    /** Reads the file that a property names. Blocks. */
+    public static KeySource read(String file, String property, FileSystem files) throws IOException {
+        String name = file + " (" + property + ")";
         try (FileHandle handle = files.open(Path.of(file), FileSystem.Access.READ)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(handle.size(), MAX_BYTES));
             handle.read(bytes, 0);

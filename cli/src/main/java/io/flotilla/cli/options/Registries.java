@@ -1,0 +1,154 @@
+package io.flotilla.cli.options;
+
+import io.flotilla.broker.config.ConfigException;
+import io.flotilla.cli.tls.ClientKeys;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.admin.OwnRegistry;
+import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.schemas.client.RegistryClient;
+import io.flotilla.schemas.client.RegistryHttp;
+import io.flotilla.schemas.client.RegistryUrls;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Opens a schema registry with the right credentials. The Kafka login and keys go only to the cluster's own registry, or to the
+ * {@code schema.registry.url} of a file that says {@code SASL_INHERIT}.
+ */
+@NullMarked
+public final class Registries {
+    static final String URL = "schema.registry.url";
+    static final String SOURCE = "basic.auth.credentials.source";
+    static final String INHERIT = "SASL_INHERIT";
+    static final String PREFIX = "schema.registry.";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final CommandSpec spec;
+    private final @Nullable CommandConfig config;
+    private final Consumer<String> warnings;
+
+    public Registries(CommandSpec spec, @Nullable CommandConfig config, Consumer<String> warnings) {
+        this.spec = spec;
+        this.config = config;
+        this.warnings = warnings;
+    }
+
+    RegistryClient connect(@Nullable String option, BootstrapOption cluster) {
+        if (option != null) {
+            return named("--registry", option);
+        }
+        if (!property(URL).isEmpty()) {
+            return named(URL, property(URL));
+        }
+        String variable = System.getenv().getOrDefault("FLOTILLA_REGISTRY", "");
+        return variable.isEmpty() ? own(cluster) : named("FLOTILLA_REGISTRY", variable);
+    }
+
+    /** Returns a client for URLs. Messages name their origin, an option or a property. */
+    public RegistryClient named(String origin, String text) {
+        RegistryUrls urls = parse(origin, text);
+        boolean fileHasUrl = !property(URL).isEmpty();
+        RegistryUrls ofFile = fileHasUrl ? parse(URL, property(URL)) : urls;
+        if (!ofFile.bases().containsAll(urls.bases())) {
+            return client(urls.bases(), null, urls.authorization());
+        }
+        ClientSecurity kafka =
+                fileHasUrl && setting(SOURCE).equalsIgnoreCase(INHERIT) ? security() : ClientSecurity.PLAINTEXT;
+        String authorization = Stream.of(urls.authorization(), ofFile.authorization(), registryLogin(), basic(kafka))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+        ClientSecurity.Tls tls = registryTls();
+        return client(urls.bases(), tls == null ? kafka.tls() : tls, authorization);
+    }
+
+    private RegistryClient own(BootstrapOption cluster) {
+        ClientSecurity kafka = security();
+        List<String> urls;
+        try (KafkaClient client = cluster.connect()) {
+            urls = OwnRegistry.urls(client, kafka);
+        } catch (ClientException e) {
+            if (!e.isDenial()) {
+                throw e;
+            }
+            throw new CommandException(
+                    "finding the cluster's schema registry needs DESCRIBE_CONFIGS on the cluster\nadd " + URL
+                            + "=URL and " + SOURCE + "=" + INHERIT + " to the file of --command-config");
+        }
+        if (urls.isEmpty()) {
+            throw new CommandException("this cluster has no schema registry\nturn it on with `flotilla cluster start"
+                    + " --schema-registry` or the property schema.registry.listener, or name one with --registry URL");
+        }
+        ClientSecurity.Tls tls = registryTls();
+        String login = registryLogin();
+        return client(urls, tls == null ? kafka.tls() : tls, login == null ? basic(kafka) : login);
+    }
+
+    private static RegistryClient client(
+            List<String> urls, ClientSecurity.@Nullable Tls tls, @Nullable String authorization) {
+        RegistryHttp http = new RegistryHttp(urls, tls == null ? null : tls.context(), TIMEOUT);
+        return new RegistryClient(http.with(authorization == null ? Map.of() : Map.of("Authorization", authorization)));
+    }
+
+    private RegistryUrls parse(String origin, String text) {
+        try {
+            return RegistryUrls.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), origin + ": " + e.getMessage());
+        }
+    }
+
+    private ClientSecurity security() {
+        return config == null ? ClientSecurity.PLAINTEXT : config.security(warnings);
+    }
+
+    private static @Nullable String basic(ClientSecurity kafka) {
+        ClientSecurity.Login login = kafka.login();
+        return login == null ? null : RegistryUrls.basic(login.user() + ":" + login.password());
+    }
+
+    private @Nullable String registryLogin() {
+        String token = setting("bearer.auth.token");
+        String userInfo = setting("basic.auth.user.info");
+        try {
+            return !token.isEmpty()
+                    ? RegistryUrls.bearer(token)
+                    : userInfo.isEmpty() ? null : RegistryUrls.basic(userInfo);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(List.of("bearer.auth.token: " + e.getMessage()));
+        }
+    }
+
+    private ClientSecurity.@Nullable Tls registryTls() {
+        Map<String, String> ssl = new HashMap<>();
+        ClientKeys.PROPERTIES.stream()
+                .filter(name -> !property(PREFIX + name).isEmpty())
+                .forEach(name -> ssl.put(name, property(PREFIX + name)));
+        try {
+            return ssl.isEmpty() ? null : ClientKeys.load(ssl, warnings);
+        } catch (IOException e) {
+            throw new ConfigException(List.of(PREFIX + "ssl.*: " + e.getMessage()));
+        }
+    }
+
+    /** Serializers take these with and without the prefix. */
+    private String setting(String name) {
+        return property(name).isEmpty() ? property(PREFIX + name) : property(name);
+    }
+
+    private String property(String name) {
+        return config == null ? "" : config.property(name);
+    }
+}

@@ -1,0 +1,66 @@
+package io.flotilla.cli.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.cli.output.Escapes;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.records.Decoded;
+import io.flotilla.client.records.Decoder;
+import io.flotilla.console.schemas.RegistryDecoder;
+import io.flotilla.schemas.client.RecordDecoder;
+import io.flotilla.schemas.client.RegistryClient;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.wire.record.Record;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** How {@code consume --decode} prints records: as JSON where a schema allows, else as bytes with a warning. For one thread. */
+@NullMarked
+final class Decoding {
+    private static final int MAX_WARNINGS = 10;
+
+    private final Decoder decoder;
+    private final Consumer<String> warnings;
+    private long failures;
+
+    Decoding(RegistryClient registry, String context, Consumer<String> warnings) {
+        this.decoder = new RegistryDecoder(new RecordDecoder(registry, SchemaLimits.DEFAULT), context);
+        this.warnings = warnings;
+    }
+
+    /** Returns null for a tombstone, and for bytes that name no schema. */
+    @Nullable
+    Decoded decode(TopicPartition partition, Record record, boolean isKey) {
+        ByteBuf bytes = isKey ? record.key() : record.value();
+        Decoded decoded = bytes == null ? null : decoder.decode(partition.topic(), isKey, bytes, record.headers());
+        if (decoded != null && decoded.problem() != null && ++failures <= MAX_WARNINGS) {
+            warnings.accept(Escapes.line("cannot decode the %s at offset %d of %s with schema %s: %s"
+                    .formatted(
+                            isKey ? "key" : "value",
+                            record.offset(),
+                            partition,
+                            decoded.schemaId(),
+                            decoded.problem())));
+            if (failures == MAX_WARNINGS) {
+                warnings.accept("further failures are not reported; --json gives each one's reason");
+            }
+        }
+        return decoded;
+    }
+
+    /** Returns the JSON, or hex after a failure, or the bytes themselves if they name no schema. */
+    @Nullable
+    ByteBuf text(TopicPartition partition, Record record, boolean isKey) {
+        ByteBuf bytes = isKey ? record.key() : record.value();
+        Decoded decoded = decode(partition, record, isKey);
+        if (decoded == null) {
+            return bytes;
+        }
+        return Unpooled.copiedBuffer(
+                decoded.json() == null ? "0x" + ByteBufUtil.hexDump(bytes) : decoded.json(), UTF_8);
+    }
+}

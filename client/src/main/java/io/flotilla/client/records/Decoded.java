@@ -1,0 +1,19 @@
+package io.flotilla.client.records;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link Decoder} made of a key or value. Exactly one of {@code json} and {@code problem} is null.
+ *
+ * @param schemaId a number, or a GUID
+ * @param subject null if it is unknown
+ * @param version the schema's version in that subject
+ */
+@NullMarked
+public record Decoded(
+        String schemaId,
+        @Nullable String subject,
+        int version,
+        @Nullable String json,
+        @Nullable String problem) {}

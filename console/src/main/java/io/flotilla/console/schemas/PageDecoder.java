@@ -1,0 +1,52 @@
+package io.flotilla.console.schemas;
+
+import io.flotilla.client.records.Decoded;
+import io.flotilla.client.records.Decoder;
+import io.flotilla.schemas.client.RecordDecoder;
+import io.flotilla.wire.record.RecordHeader;
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes for one page, for a limited time, and counts what it could not decode. For one thread. */
+public final class PageDecoder implements Decoder {
+    /** A few bytes can decode to megabytes, and every record can name another schema. */
+    private static final Duration MAX_TIME = Duration.ofSeconds(10);
+
+    private final boolean on;
+    private final Supplier<Decoder> loader;
+    private final long startNanos = System.nanoTime();
+    private @Nullable Decoder decoder;
+    private @Nullable String firstProblem;
+
+    PageDecoder(boolean on, Supplier<Decoder> loader) {
+        this.on = on;
+        this.loader = loader;
+    }
+
+    @Override
+    public @Nullable Decoded decode(String topic, boolean isKey, ByteBuf bytes, List<RecordHeader> headers) {
+        if (!on || !RecordDecoder.namesSchema(bytes.nioBuffer(), RegistryDecoder.header(isKey, headers))) {
+            return null;
+        }
+        if (System.nanoTime() - startNanos > MAX_TIME.toNanos()) {
+            firstProblem = "decoding took more than " + MAX_TIME.toSeconds() + " s";
+            return null;
+        }
+        if (decoder == null) {
+            decoder = loader.get();
+        }
+        Decoded decoded = decoder.decode(topic, isKey, bytes, headers);
+        if (firstProblem == null && decoded != null) {
+            firstProblem = decoded.problem();
+        }
+        return decoded;
+    }
+
+    /** Why some record stayed undecoded; null if none did. */
+    public @Nullable String problem() {
+        return firstProblem;
+    }
+}

@@ -1,0 +1,199 @@
+package io.flotilla.console.schemas;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.properties.ConsoleProperties;
+import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.http.server.RelayedAddress;
+import io.flotilla.broker.net.tls.KeySource;
+import io.flotilla.broker.net.tls.KeyStores;
+import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.broker.net.tls.StorePassword;
+import io.flotilla.broker.net.tls.TlsEngines;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Refusal;
+import io.flotilla.console.web.Visit;
+import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.schemas.client.RecordDecoder;
+import io.flotilla.schemas.client.RegistryClient;
+import io.flotilla.schemas.client.RegistryException;
+import io.flotilla.schemas.client.RegistryHttp;
+import io.flotilla.schemas.client.RegistryUrls;
+import io.flotilla.schemas.client.Subjects;
+import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.wire.message.DescribeClusterRequest;
+import io.flotilla.wire.message.DescribeClusterResponse;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the console reaches a schema registry. The broker's own sees the user's login and address. An outside one sees only the
+ * configured credentials, so rights on the cluster decide who may use those. Thread-safe.
+ */
+public final class RegistryAccess {
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+    /** Bounds how long a user decodes with schemas that the user may no longer read. */
+    private static final Duration CACHE_LIFETIME = Duration.ofMinutes(1);
+
+    /** Decoding shares the broker's heap. */
+    private static final SchemaLimits LIMITS = new SchemaLimits(
+            SchemaLimits.DEFAULT.maxTextChars(),
+            SchemaLimits.DEFAULT.maxDepth(),
+            SchemaLimits.DEFAULT.maxReferences(),
+            2 << 20);
+
+    private final List<String> urls;
+    private final boolean outside;
+    private final Map<String, String> outsideHeaders;
+    private final @Nullable SSLContext outsideTrust;
+    private final @Nullable ListenerTls ownTls;
+
+    /** Made on first use, and again when the listener's certificate changes. */
+    private @Nullable RegistryHttp http;
+
+    private @Nullable TlsEngines trusted;
+
+    private RegistryAccess(
+            List<String> urls,
+            boolean outside,
+            Map<String, String> outsideHeaders,
+            @Nullable SSLContext outsideTrust,
+            @Nullable ListenerTls ownTls) {
+        this.urls = urls;
+        this.outside = outside;
+        this.outsideHeaders = outsideHeaders;
+        this.outsideTrust = outsideTrust;
+        this.ownTls = ownTls;
+    }
+
+    /**
+     * Returns access to the broker's own registry.
+     *
+     * @param url null if this broker has no registry
+     * @param tls the registry's own certificate; null for HTTP
+     */
+    public static RegistryAccess own(@Nullable String url, @Nullable ListenerTls tls) {
+        return new RegistryAccess(url == null ? List.of() : List.of(url), false, Map.of(), null, tls);
+    }
+
+    /**
+     * Returns the outside registry that the properties name, if any. It reads the trust store.
+     *
+     * @throws ConfigException if they are wrong
+     */
+    public static Optional<RegistryAccess> outside(BrokerConfig config) {
+        String text = config.get(ConsoleProperties.REGISTRY_URL);
+        if (text == null) {
+            return Optional.empty();
+        }
+        Secret userInfo = config.get(ConsoleProperties.REGISTRY_USER_INFO);
+        Secret token = config.get(ConsoleProperties.REGISTRY_TOKEN);
+        try {
+            RegistryUrls urls = RegistryUrls.parse(text);
+            Map<String, String> headers = token != null
+                    ? Map.of("Authorization", RegistryUrls.bearer(token.reveal()))
+                    : userInfo != null ? Map.of("Authorization", RegistryUrls.basic(userInfo.reveal())) : Map.of();
+            return Optional.of(new RegistryAccess(urls.bases(), true, headers, trust(config), null));
+        } catch (IllegalArgumentException | IOException | GeneralSecurityException e) {
+            throw new ConfigException(List.of("console.schema.registry.*: " + e.getMessage()));
+        }
+    }
+
+    private static @Nullable SSLContext trust(BrokerConfig config) throws IOException, GeneralSecurityException {
+        String file = config.get(ConsoleProperties.REGISTRY_TRUSTSTORE);
+        if (file == null) {
+            return null;
+        }
+        KeySource source = KeySource.read(file, ConsoleProperties.REGISTRY_TRUSTSTORE.name(), new JdkFileSystem());
+        StorePassword none = new StorePassword("a PEM file instead", null);
+        var authorities = KeyStores.authorities(source, none);
+        if (authorities.isEmpty()) {
+            throw new IOException(KeyStores.whyEmpty(source, none));
+        }
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, KeyStores.trusting(authorities).getTrustManagers(), null);
+        return context;
+    }
+
+    public boolean isOn() {
+        return !urls.isEmpty();
+    }
+
+    /** Returns a decoder for one page of records. The session keeps the schemas. */
+    public PageDecoder decoder(Visit visit) {
+        return new PageDecoder(
+                isOn(),
+                () -> new RegistryDecoder(
+                        visit.memory()
+                                .cached(
+                                        "schemas",
+                                        RecordDecoder.class,
+                                        CACHE_LIFETIME,
+                                        () -> new RecordDecoder(client(visit), LIMITS)),
+                        Subjects.DEFAULT_CONTEXT));
+    }
+
+    /** Runs a page's calls. An outside registry needs this right on the cluster. */
+    <T> T use(Visit visit, Operation right, Function<RegistryClient, T> calls) {
+        if (!isOn()) {
+            throw Refusal.notFound("This broker has no schema registry.");
+        }
+        if (outside) {
+            requireOnCluster(visit.client(), right);
+        }
+        try {
+            return calls.apply(client(visit));
+        } catch (RegistryException e) {
+            String text = Formats.sentence(e.text());
+            if (e.isDenial() || e.isOutage()) {
+                throw e.isDenial() ? Refusal.denied(text) : Refusal.unavailable(text);
+            }
+            throw e.isNotFound() ? Refusal.notFound(text) : Refusal.badInput(text);
+        }
+    }
+
+    private static void requireOnCluster(KafkaClient client, Operation right) {
+        DescribeClusterRequest request = DescribeClusterRequest.builder()
+                .includeClusterAuthorizedOperations(true)
+                .build();
+        int allowed = client.retrying(() -> client.call(request, DescribeClusterResponse.class))
+                .clusterAuthorizedOperations();
+        if ((allowed & (1 << right.code())) == 0) {
+            throw Refusal.denied(
+                    "The console uses an outside schema registry. For this, you need " + right + " on the cluster.");
+        }
+    }
+
+    private RegistryClient client(Visit visit) {
+        if (outside) {
+            return new RegistryClient(http().with(outsideHeaders));
+        }
+        Map<String, String> headers = new HashMap<>();
+        headers.put(RelayedAddress.HEADER, RelayedAddress.vouchFor(visit.address()));
+        visit.login()
+                .ifPresent(login ->
+                        headers.put("Authorization", RegistryUrls.basic(login.user() + ":" + login.password())));
+        return new RegistryClient(http().with(headers));
+    }
+
+    private synchronized RegistryHttp http() {
+        TlsEngines current = ownTls == null ? null : ownTls.engines();
+        if (http == null || !Objects.equals(current, trusted)) {
+            http = new RegistryHttp(urls, current == null ? outsideTrust : current.anonymousClient(), TIMEOUT);
+            trusted = current;
+        }
+        return http;
+    }
+}
