@@ -50,6 +50,7 @@ class MetricsDocTest {
                     .as("documented twice: %s", rows.group(1))
                     .isNull();
         }
+        documented.keySet().removeIf(name -> name.startsWith("flotilla_registry_")); // another module's
         Metrics metrics = metricsOfABroker();
         metrics.api("Produce").answered(1, 1, 1);
         metrics.api("Produce").failed();
