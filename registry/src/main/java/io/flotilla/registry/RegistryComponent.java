@@ -13,6 +13,7 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.http.server.HttpServer;
 import io.flotilla.broker.http.server.ServerOptions;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.registry.api.Admission;
 import io.flotilla.registry.api.Backend;
 import io.flotilla.registry.api.RequestCounts;
@@ -26,6 +27,8 @@ import io.flotilla.registry.rules.Capacity;
 import io.flotilla.registry.rules.ParsedSchemas;
 import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryState;
+import io.flotilla.registry.validation.RecentState;
+import io.flotilla.registry.validation.SchemaChecker;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
@@ -46,7 +49,7 @@ import org.slf4j.LoggerFactory;
 final class RegistryComponent implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryComponent.class);
 
-    /** Keeps an idle broker's copy close to the log, so that compaction rarely forces a new load. */
+    /** Keeps an idle broker's copy close to the log, for validation, and so that compaction rarely forces a new load. */
     private static final long FOLLOW_MS = 1_000;
 
     private static final int ANSWER_THREADS = 2;
@@ -54,6 +57,7 @@ final class RegistryComponent implements Component {
     private final BrokerCore core;
     private final Follower follower;
     private final Backend backend;
+    private final SchemaChecker checker;
     private final RequestCounts counts;
     private final PeriodicTask following;
     private volatile @Nullable HttpServer server;
@@ -79,19 +83,24 @@ final class RegistryComponent implements Component {
         int parsers = config.get(RegistryProperties.PARSER_THREADS);
         this.core = core;
         this.follower = new Follower(topic, thread);
+        ParsedSchemas parsed = new ParsedSchemas(limits);
+        RecentState recent = new RecentState(follower::refresh, core.clock());
+        int validators = config.get(RegistryProperties.VALIDATION_THREADS);
+        this.checker = new SchemaChecker(
+                recent, parsed, core.clock(), core.scheduler().pool("registry-validation", validators), validators);
         this.backend = new Backend(
                 core,
                 thread,
                 follower,
                 new Writer(topic, follower, thread),
-                new ParsedSchemas(limits),
+                parsed,
                 new Capacity(
                         config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES)),
                 core.scheduler().pool("registry-answer", ANSWER_THREADS),
                 new FairWorkers(
                         core.scheduler().pool("registry-parser", parsers), parsers, Backend.MAX_WAITING_TO_PARSE));
         this.following = PeriodicTask.everyAsync(
-                timers, FOLLOW_MS, () -> follower.refresh().handle((state, failure) -> report(failure)));
+                timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> report(failure)));
         this.counts = new RequestCounts(core.metrics());
         registerGauges(core.metrics());
     }
@@ -125,6 +134,11 @@ final class RegistryComponent implements Component {
     @Override
     public boolean servesSchemas() {
         return true;
+    }
+
+    @Override
+    public RecordChecker recordChecker() {
+        return checker;
     }
 
     @Override

@@ -72,6 +72,12 @@ public final class RegistryProperties implements PropertyProvider {
             .byDefault("2")
             .doc("How many requests parse schemas at once. Clients take turns.");
 
+    static final Property<Integer> VALIDATION_THREADS = Property.integer("schema.registry.validation.threads")
+            .range(1, 64)
+            .byDefault("2")
+            .doc(
+                    "How many produced batches a broker decodes at once for `schema.validation.mode=payload`. Clients take turns.");
+
     static final Property<Integer> MAX_CONNECTIONS = Property.integer("schema.registry.max.connections")
             .range(1, 65_536)
             .byDefault("1024")
@@ -92,6 +98,7 @@ public final class RegistryProperties implements PropertyProvider {
                 MAX_SCHEMAS,
                 MAX_TOTAL_BYTES,
                 PARSER_THREADS,
+                VALIDATION_THREADS,
                 MAX_CONNECTIONS);
     }
 }

@@ -4,6 +4,7 @@ import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.util.List;
@@ -30,6 +31,11 @@ public interface Component {
     /** Whether this is the schema registry. Every broker then protects its topic from clients. Called once, before {@link #start}. */
     default boolean servesSchemas() {
         return false;
+    }
+
+    /** Checks produced records for topics with schema validation; null if this component does not. Called once, before {@link #start}. */
+    default @Nullable RecordChecker recordChecker() {
+        return null;
     }
 
     /** The listeners for a replica that the broker is opening; this is how a coordinator attaches to its partitions. Any thread. */

@@ -5,9 +5,11 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,16 @@ public final class Components implements Component {
     @Override
     public boolean servesSchemas() {
         return all.stream().anyMatch(Component::servesSchemas);
+    }
+
+    /** The checker of the first component that has one. */
+    @Override
+    public @Nullable RecordChecker recordChecker() {
+        return all.stream()
+                .map(Component::recordChecker)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

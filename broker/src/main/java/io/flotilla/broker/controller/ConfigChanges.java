@@ -121,6 +121,9 @@ final class ConfigChanges {
                     ConfigRules.checkTopic(after, layers);
                     checkSchemasTopic(resource.name(), before, after);
                     new TieringRules(layers, state.features).check(resource.name(), before, after);
+                    ValidationRules validation = new ValidationRules(state, layers);
+                    validation.check(after);
+                    validation.requireRegistry(before, after);
                 }
                 case ConfigResource.GROUP -> {
                     ConfigRules.checkGroup(after, layers);

@@ -47,6 +47,9 @@ final class TopicCreation {
     /** Metric forms of the names this request creates. */
     private final Set<String> created = new HashSet<>();
 
+    /** A restore must not wait for the schema registry: only producers need that. */
+    private boolean restoring;
+
     TopicCreation(
             MetadataState state,
             BrokerConfig config,
@@ -84,6 +87,7 @@ final class TopicCreation {
     /** Creates a topic with the id of a restore. The restore's record comes first, so no image has the topic without it. */
     Outcome<CreateTopicsResponse.Topic> restore(
             CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
+        restoring = true;
         return createAfter(restore, restore.topicId(), topic, validateOnly);
     }
 
@@ -167,6 +171,11 @@ final class TopicCreation {
         }
         ConfigRules.checkTopic(configs, layers);
         new TieringRules(layers, state.features).check(topic.name(), Map.of(), configs);
+        ValidationRules validation = new ValidationRules(state, layers);
+        validation.check(configs);
+        if (!restoring) {
+            validation.requireRegistry(Map.of(), configs);
+        }
         return configs;
     }
 

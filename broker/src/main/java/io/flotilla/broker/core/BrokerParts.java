@@ -46,6 +46,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.security.audit.AuditLog;
+import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.message.ApiMessage;
 import java.io.IOException;
@@ -318,6 +319,11 @@ public final class BrokerParts {
 
     public List<InternalTopic> internalTopics() {
         return components.internalTopics();
+    }
+
+    /** Null if no component checks records. From {@link #install} on. */
+    public RecordChecker recordChecker() {
+        return components.recordChecker();
     }
 
     public Metrics metrics() {

@@ -16,6 +16,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
+import io.flotilla.broker.validation.CheckedAppends;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,7 +44,11 @@ public final class RecordsComponent implements Component {
                 config.nodeId(),
                 config.get(BrokerProperties.REPLICA_SELECTOR).equals(BrokerProperties.RACK_AWARE_SELECTOR));
         return List.of(
-                new ProduceHandler(partitions, transactions, clock),
+                new ProduceHandler(
+                        partitions,
+                        transactions,
+                        new CheckedAppends(parts.recordChecker(), clock, parts.metrics()),
+                        clock),
                 new FetchHandler(
                         partitions,
                         sessions,

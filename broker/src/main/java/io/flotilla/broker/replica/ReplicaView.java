@@ -47,6 +47,7 @@ public abstract class ReplicaView implements LedPartition {
     volatile boolean closed;
 
     private volatile long heldBytes;
+    private volatile boolean everValidated;
 
     ReplicaView(PartitionId id, String name, Shard shard, LogDirectory directory) {
         this.id = id;
@@ -175,6 +176,11 @@ public abstract class ReplicaView implements LedPartition {
         return limits;
     }
 
+    /** Whether the topic has schema validation, or had it while this replica was open: batches from then may still be waiting. */
+    public final boolean wasEverValidated() {
+        return everValidated;
+    }
+
     /** What the topic's configuration allows: a batch must fit a segment too. */
     @Override
     public final int maxBatchBytes() {
@@ -200,6 +206,9 @@ public abstract class ReplicaView implements LedPartition {
     /** The topic's configuration has changed. On the loop. */
     public void configure(TopicConfig changed) {
         config = changed;
+        if (changed.validation().isOn()) {
+            everValidated = true;
+        }
         limits = new BatchLimits(
                 changed.maxMessageBytes(),
                 changed.compact(),

@@ -22,6 +22,12 @@ public interface Schema {
     @Nullable
     String name();
 
+    /** The full names of the types that a payload can have: {@link #name}, or all messages of a Protobuf file. */
+    default List<String> names() {
+        String name = name();
+        return name == null ? List.of() : List.of(name);
+    }
+
     /** Why this schema cannot read what the other, of the same type, writes; empty if it can. At most 100 reasons. */
     List<Incompatibility> problemsReading(Schema writer);
 

@@ -153,11 +153,26 @@ public final class ProtobufSchema implements Schema {
         return payload;
     }
 
-    /** Finds a message of this file by its full name, or by its name within the package. */
-    private Descriptor message(@Nullable String name) throws InvalidDataException {
+    @Override
+    public List<String> names() {
+        return messages().stream().map(Descriptor::getFullName).toList();
+    }
+
+    /** The messages of this file, the outer ones first. */
+    private List<Descriptor> messages() {
         List<Descriptor> all = new ArrayList<>(file.getMessageTypes());
         for (int i = 0; i < all.size(); i++) {
-            Descriptor type = all.get(i);
+            all.get(i).getNestedTypes().stream()
+                    .filter(nested -> !nested.getOptions().getMapEntry())
+                    .forEach(all::add);
+        }
+        return all;
+    }
+
+    /** Finds a message of this file by its full name, or by its name within the package. */
+    private Descriptor message(@Nullable String name) throws InvalidDataException {
+        List<Descriptor> all = messages();
+        for (Descriptor type : all) {
             String full = type.getFullName();
             if (name == null
                     || full.equals(name)
@@ -165,9 +180,6 @@ public final class ProtobufSchema implements Schema {
                     || full.equals(file.getPackage() + "." + name)) {
                 return type;
             }
-            type.getNestedTypes().stream()
-                    .filter(nested -> !nested.getOptions().getMapEntry())
-                    .forEach(all::add);
         }
         throw new InvalidDataException(
                 all.isEmpty()

@@ -44,6 +44,8 @@ public enum BatchFault {
     MALFORMED_RECORDS(KafkaCode.INVALID_RECORD),
     /** A record without a key for a compacted topic. */
     KEY_MISSING(KafkaCode.INVALID_RECORD),
+    /** A key or value that the topic's schema validation refuses. */
+    SCHEMA_MISMATCH(KafkaCode.INVALID_RECORD),
     /** A timestamp too far from now, or said to be the broker's. */
     INVALID_TIMESTAMP(KafkaCode.INVALID_TIMESTAMP);
 

@@ -45,6 +45,16 @@ public final class BatchValidator {
         return check;
     }
 
+    /** Validates as the shorter form does, and shows the records to a probe unless that is null. */
+    public BatchCheck validate(ByteBuf buffer, BatchLimits limits, long now, RecordProbe probe) {
+        records.setProbe(probe);
+        try {
+            return validate(buffer, limits, now);
+        } finally {
+            records.setProbe(null);
+        }
+    }
+
     /**
      * The largest record timestamp of the batch last found valid; -1 if all lie before 1970, as in Kafka.
      * If it differs from the header's, {@link RecordBatch#setMaxTimestamp} puts that right.

@@ -1,5 +1,6 @@
 package io.flotilla.wire.record;
 
+import io.flotilla.wire.record.RecordProbe.Field;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -77,6 +78,7 @@ public final class RecordCursor {
     private int headerCount;
     private int headersPosition;
     private String problem;
+    private RecordProbe probe;
 
     /** Starts over at the records of an uncompressed batch. */
     public RecordCursor wrap(RecordBatch batch) {
@@ -121,6 +123,11 @@ public final class RecordCursor {
         return this;
     }
 
+    /** Shows the records of the following walks to a probe, or to none if null. */
+    void setProbe(RecordProbe probe) {
+        this.probe = probe;
+    }
+
     /** Moves to the next record. */
     public Step next() {
         if (problem != null) {
@@ -151,10 +158,10 @@ public final class RecordCursor {
         contentPosition = at();
         keyLength = readLength(recordEnd);
         keyPosition = at();
-        skip(keyLength, recordEnd);
+        pass(Field.KEY, keyLength, recordEnd);
         valueLength = readLength(recordEnd);
         valuePosition = at();
-        skip(valueLength, recordEnd);
+        pass(Field.VALUE, valueLength, recordEnd);
         headerCount = readVarint(recordEnd);
         headersPosition = at();
         if (problem != null || headerCount < 0) {
@@ -165,10 +172,14 @@ public final class RecordCursor {
             if (length < 0) {
                 return false;
             }
-            skip(length, recordEnd);
-            skip(readLength(recordEnd), recordEnd);
+            pass(Field.HEADER_NAME, length, recordEnd);
+            pass(Field.HEADER_VALUE, readLength(recordEnd), recordEnd);
         }
-        return problem == null && at() == recordEnd;
+        boolean whole = problem == null && at() == recordEnd;
+        if (whole && probe != null) {
+            probe.endRecord(index);
+        }
+        return whole;
     }
 
     /** Number of the record in the batch, from 0. */
@@ -270,6 +281,28 @@ public final class RecordCursor {
     private Step malformed(String what) {
         problem = what;
         return Step.MALFORMED;
+    }
+
+    private void pass(Field field, int length, int limit) {
+        skip(
+                probe == null || length > limit - at() ? length : length - copy(probe.target(field, length), length),
+                limit);
+    }
+
+    /** Moves over as many bytes of a field as fit into the target, and returns how many. */
+    private int copy(byte[] target, int length) {
+        int wanted = target == null ? 0 : Math.min(length, target.length);
+        int copied = 0;
+        while (copied < wanted) {
+            if (aheadAt >= aheadSize) {
+                takeAhead();
+            }
+            int step = Math.min(wanted - copied, aheadSize - aheadAt);
+            System.arraycopy(ahead, aheadAt, target, copied, step);
+            aheadAt += step;
+            copied += step;
+        }
+        return copied;
     }
 
     private void skip(int length, int limit) {

@@ -20,6 +20,8 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
+import io.flotilla.broker.validation.CheckedAppends;
+import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /**
  * Produce (0), versions 3 to 13: appends one batch to each partition. Whatever {@code acks} says, a record is acknowledged
@@ -57,9 +60,11 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
 
     private final Partitions partitions;
     private final VerifiedAppends transactions;
+    private final CheckedAppends checks;
     private final Clock clock;
 
-    public ProduceHandler(Partitions partitions, VerifiedAppends transactions, Clock clock) {
+    public ProduceHandler(Partitions partitions, VerifiedAppends transactions, CheckedAppends checks, Clock clock) {
+        this.checks = checks;
         this.transactions = transactions;
         this.partitions = partitions;
         this.clock = clock;
@@ -120,12 +125,15 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             answers.set(slot, found.id(), ProduceResult.failed(found.error(), null));
             return;
         }
-        ProduceResult refused = check(context, answers.request.transactionalId(), partition.records(), found.replica());
+        Replica replica = found.replica();
+        boolean validated = replica.wasEverValidated();
+        RecordChecker.Check schemas = validated ? checks.begin(topic.name(), replica) : null;
+        ProduceResult refused =
+                check(context, answers.request.transactionalId(), partition.records(), replica, schemas);
         if (refused != null) {
             answers.set(slot, found.id(), refused);
             return;
         }
-        Replica replica = found.replica();
         ByteBuf batch;
         try {
             batch = VALIDATORS.get().isMisnumbered()
@@ -138,6 +146,25 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     ProduceResult.failed(ErrorCode.of(e.fault().kafkaCode()), e.getMessage()));
             return;
         }
+        if (!validated) {
+            append(topic, found, batch, deadlineNanos, slot, answers);
+            return;
+        }
+        LongConsumer accepted = waitedNanos -> Steps.take(
+                answers.future, () -> append(topic, found, batch, deadlineNanos + waitedNanos, slot, answers));
+        checks.submit(
+                context,
+                new CheckedAppends.Append(
+                        replica,
+                        batch,
+                        schemas,
+                        accepted,
+                        result -> Steps.take(answers.future, () -> answers.set(slot, found.id(), result))));
+    }
+
+    private void append(
+            TopicInfo topic, Partitions.Found found, ByteBuf batch, long deadlineNanos, int slot, Answers answers) {
+        Replica replica = found.replica();
         Acks acks = answers.request.acks() == -1 ? Acks.ALL : Acks.MAJORITY;
         String transactionalId = answers.request.transactionalId();
         if (transactionalId != null
@@ -146,7 +173,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     transactionalId,
                     topic.name(),
                     batch,
-                    context.apiVersion(),
+                    answers.context.apiVersion(),
                     acks,
                     deadlineNanos,
                     result -> answers.setLater(slot, found.id(), result));
@@ -170,19 +197,25 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             for (ProduceRequest.Partition partition : topic.partitionData()) {
                 Replica replica =
                         partitions.find(info, false, partition.index()).replica();
-                most = Math.max(most, replica == null ? 0 : replica.heldBytes());
+                most = Math.max(most, replica == null ? 0 : replica.heldBytes() + checks.heldBytes(replica));
             }
         }
         return most;
     }
 
     /** What is wrong with the records, or null. */
-    private ProduceResult check(RequestContext context, String transactionalId, ByteBuf records, Replica replica) {
+    private ProduceResult check(
+            RequestContext context,
+            String transactionalId,
+            ByteBuf records,
+            Replica replica,
+            RecordChecker.Check schemas) {
         if (records == null) {
             return ProduceResult.failed(ErrorCode.INVALID_RECORD, "no records");
         }
         BatchValidator validator = VALIDATORS.get();
-        BatchCheck check = validator.validate(records, replica.limits(), clock.millis());
+        BatchCheck check =
+                validator.validate(records, replica.limits(), clock.millis(), schemas == null ? null : schemas.probe());
         if (check instanceof BatchCheck.Rejected rejected) {
             return ProduceResult.rejected(rejected);
         }

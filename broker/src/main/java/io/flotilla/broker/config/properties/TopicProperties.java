@@ -191,6 +191,34 @@ public final class TopicProperties {
                     .doc("How far a record's time may lie ahead of the broker's, in milliseconds; else it is refused."),
             as(LogProperties.LOG_TIMESTAMP_AFTER_MAX_MS));
 
+    // Schema validation
+
+    public static final TopicProperty<Boolean> KEY_SCHEMA_VALIDATION = effective(
+            bool("confluent.key.schema.validation")
+                    .byDefault("false")
+                    .doc(
+                            "Refuse records whose key names no schema of the topic's subject; see [validation](../develop/schemas.md#validation)."));
+
+    public static final TopicProperty<Boolean> VALUE_SCHEMA_VALIDATION =
+            effective(bool("confluent.value.schema.validation")
+                    .byDefault("false")
+                    .doc("Refuse records whose value names no schema of the topic's subject."));
+
+    public static final TopicProperty<SubjectStrategy> KEY_SUBJECT_STRATEGY = effective(SubjectStrategy.property(
+                    "confluent.key.subject.name.strategy")
+            .doc("The subject for validating keys: TOPIC-key, the record type's full name, or TOPIC- and that name."));
+
+    public static final TopicProperty<SubjectStrategy> VALUE_SUBJECT_STRATEGY = effective(
+            SubjectStrategy.property("confluent.value.subject.name.strategy")
+                    .doc(
+                            "The subject for validating values: TOPIC-value, the record type's full name, or TOPIC- and that name."));
+
+    public static final TopicProperty<String> SCHEMA_VALIDATION_MODE = effective(
+            oneOf("schema.validation.mode", "id", "payload")
+                    .byDefault("id")
+                    .doc(
+                            "What validation checks. id: the schema's id. payload: also that the data matches the schema, which costs more CPU."));
+
     // Reads
 
     public static final TopicProperty<String> FOLLOWER_READ = effective(oneOf(
@@ -327,6 +355,11 @@ public final class TopicProperties {
             MESSAGE_TIMESTAMP_TYPE,
             TIMESTAMP_BEFORE_MAX_MS,
             TIMESTAMP_AFTER_MAX_MS,
+            KEY_SCHEMA_VALIDATION,
+            VALUE_SCHEMA_VALIDATION,
+            KEY_SUBJECT_STRATEGY,
+            VALUE_SUBJECT_STRATEGY,
+            SCHEMA_VALIDATION_MODE,
             FOLLOWER_READ,
             DEAD_LETTERS,
             WRITE_CACHING,

@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.rules;
 
+import io.flotilla.broker.config.SchemaValidation;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigSource;
@@ -41,6 +42,9 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
     private static final Set<String> DURABILITY =
             Set.of("min.insync.replicas", "write.caching", "flush.messages", "flush.ms", "follower.read");
 
+    private static final List<String> VALIDATION =
+            SchemaValidation.PROPERTIES.stream().map(TopicProperty::name).toList();
+
     /** Copied if the source's topic sets them, and otherwise left to the operator, who may need small segments for tiering. */
     private static final Set<String> LAYOUT =
             Set.of("segment.bytes", "segment.ms", "segment.jitter.ms", "index.interval.bytes", "file.delete.delay.ms");
@@ -79,6 +83,7 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
                 && property.inEffect()
                 && !TIERING.contains(name)
                 && !DURABILITY.contains(name)
+                && !VALIDATION.contains(name)
                 && !LAYOUT.contains(name);
     }
 
@@ -96,6 +101,12 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
                     value,
                     "it concerns the source's replicas; here a majority syncs every record",
                     "set it on the mirror if you want it"));
+        } else if (VALIDATION.contains(name)) {
+            ignored.add(new Skipped(
+                    name,
+                    value,
+                    "validation needs the schemas in this cluster's registry",
+                    "bring the schemas, and set it on the mirror before you promote it"));
         } else if (!property.inEffect()) {
             ignored.add(new Skipped(name, value, "it has no effect in Flotilla", "nothing to do"));
         } else {

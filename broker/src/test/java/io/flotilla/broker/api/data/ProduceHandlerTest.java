@@ -12,6 +12,7 @@ import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestLimits;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.broker.request.TestConnection;
+import io.flotilla.broker.validation.CheckedAppends;
 import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
@@ -60,7 +61,11 @@ class ProduceHandlerTest {
     }
 
     private ProduceHandler handler(int broker) {
-        return new ProduceHandler(TestClient.partitions(cluster, broker), null, cluster.loop);
+        return new ProduceHandler(
+                TestClient.partitions(cluster, broker),
+                null,
+                new CheckedAppends(null, cluster.loop, new Metrics()),
+                cluster.loop);
     }
 
     /** One batch, or null, for each partition of a topic from 0 on. */

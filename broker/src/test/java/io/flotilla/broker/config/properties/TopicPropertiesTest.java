@@ -41,7 +41,9 @@ class TopicPropertiesTest {
             kafkas.add(field.get(null));
         }
         assertThat(TopicProperties.all().keySet())
-                .filteredOn(name -> !List.of("write.caching", "follower.read").contains(name))
+                .filteredOn(name -> !List.of("write.caching", "follower.read", "schema.validation.mode")
+                        .contains(name))
+                .filteredOn(name -> !name.startsWith("confluent."))
                 .filteredOn(name -> !name.endsWith(".throttled.replicas")) // Kafka's, though not its clients'
                 .filteredOn(name -> !name.startsWith("errors.deadletterqueue.")) // KIP-1191, after Kafka 4.3
                 .allSatisfy(name -> assertThat(kafkas).contains(name));

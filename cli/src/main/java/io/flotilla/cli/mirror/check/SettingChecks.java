@@ -104,6 +104,15 @@ final class SettingChecks {
                     "Set up tiered storage first (docs/operate/tiered-storage.md), or add their remote size.",
                     topic.name());
         }
+        if (Boolean.parseBoolean(values.get("confluent.key.schema.validation"))
+                || Boolean.parseBoolean(values.get("confluent.value.schema.validation"))) {
+            findings.add(
+                    Level.WARNING,
+                    "schema-validation",
+                    "These topics have schema validation. Their mirrors do not, so after a promotion they take any record.",
+                    "Bring the schemas (docs/develop/schemas.md), and turn validation on before you promote.",
+                    topic.name());
+        }
         if (values.getOrDefault("message.format.version", "").matches("0\\.(8|9|10)\\b.*")) {
             findings.add(
                     Level.WARNING,

@@ -1,0 +1,69 @@
+package io.flotilla.broker.controller;
+
+import io.flotilla.broker.config.SchemaValidation;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.metadata.FeatureSupport;
+import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Which settings for schema validation a topic may have. Methods take settings that {@link ConfigRules} accepted, and throw {@link Refusal}. */
+@NullMarked
+final class ValidationRules {
+    /** An older broker would store the records unchecked. */
+    private static final int FORMAT_VERSION = 4;
+
+    private final MetadataState state;
+    private final ConfigLayers layers;
+
+    ValidationRules(MetadataState state, ConfigLayers layers) {
+        this.state = state;
+        this.layers = layers;
+    }
+
+    void check(Map<String, String> configs) {
+        int format = state.features.formatVersion();
+        for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
+            if (format < FORMAT_VERSION && configs.containsKey(property.name())) {
+                throw new Refusal(
+                        ErrorCode.INVALID_CONFIG,
+                        "%s needs flotilla.version %d, and the cluster is at %d. Upgrade every broker, and raise the feature levels"
+                                .formatted(property.name(), FORMAT_VERSION, format));
+            }
+        }
+        if (SchemaValidation.of(configs, layers).isOn() && TopicProperties.DEAD_LETTERS.value(configs, layers)) {
+            throw new Refusal(
+                    ErrorCode.INVALID_CONFIG,
+                    "A dead-letter topic must take any record, so it cannot have schema validation. Turn that or "
+                            + TopicProperties.DEAD_LETTERS.name() + " off");
+        }
+    }
+
+    /** Checks only what changes to another value than its default, so that validation can always be turned off. */
+    void requireRegistry(Map<String, String> before, Map<String, String> after) {
+        for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
+            Object value = property.value(after, layers);
+            if (!value.equals(property.value(before, layers)) && !value.equals(property.value(Map.of(), layers))) {
+                requireRegistry(property.name());
+            }
+        }
+    }
+
+    private void requireRegistry(String setting) {
+        List<Integer> without = state.brokers.keySet().stream()
+                .filter(id -> !state.featureSupport
+                        .getOrDefault(id, FeatureSupport.NONE)
+                        .servesSchemas())
+                .toList();
+        if (!without.isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.INVALID_CONFIG,
+                    "%s needs the schema registry on every broker, and it is off on %s. Set schema.registry.listener there first"
+                            .formatted(setting, without));
+        }
+    }
+}

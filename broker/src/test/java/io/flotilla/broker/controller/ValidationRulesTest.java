@@ -1,0 +1,134 @@
+package io.flotilla.broker.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.config.read.ConfigSource;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.FeatureSupport;
+import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.mirror.rules.MirroredSettings;
+import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.ClusterRestoreRecord;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.RegisterBrokerRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class ValidationRulesTest {
+    private static final String VALUES = "confluent.value.schema.validation";
+    private static final String STRATEGY = "confluent.key.subject.name.strategy";
+
+    private final Controllers controller = Controllers.withBrokers(2);
+
+    private void register(int broker, boolean withRegistry) {
+        FeatureSupport release = FeatureSupport.ofThisRelease(true);
+        RegisterBrokerRequest request = RegisterBrokerRequest.builder()
+                .brokerId(broker)
+                .incarnation(100)
+                .clusterId(null)
+                .host("host-" + broker)
+                .port(9092)
+                .features(
+                        (withRegistry ? release.servingSchemas() : release).toList(RegisterBrokerRequest.Feature::new))
+                .holdsLevels(true)
+                .build();
+        controller.run(machine -> machine.registerBroker(request));
+    }
+
+    private void reach(int format) {
+        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, format)).toRecord();
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
+    }
+
+    private static CreateTopicsRequest.Topic topic(String name, Map<String, String> configs) {
+        return CreateTopicsRequest.Topic.builder()
+                .name(name)
+                .numPartitions(1)
+                .replicationFactor((short) 1)
+                .configs(configs.entrySet().stream()
+                        .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
+                        .toList())
+                .build();
+    }
+
+    /** Returns why it is refused, or null. */
+    private String create(Map<String, String> configs) {
+        var request = CreateTopicsRequest.builder()
+                .topics(List.of(topic("t", configs)))
+                .build();
+        return controller
+                .run(machine -> machine.createTopics(request))
+                .topics()
+                .get(0)
+                .errorMessage();
+    }
+
+    private String set(Map<String, String> configs) {
+        var entries = configs.entrySet().stream()
+                .map(entry -> new AlterConfigsRequest.Config(entry.getKey(), entry.getValue()))
+                .toList();
+        var request = new AlterConfigsRequest(
+                List.of(new AlterConfigsRequest.Resource(ConfigResource.TOPIC, "t", entries)), false);
+        return controller
+                .run(machine -> machine.alterConfigs(request))
+                .responses()
+                .get(0)
+                .errorMessage();
+    }
+
+    @Test
+    void validationWaitsForItsFormatAndForTheRegistryOfEveryBroker() {
+        register(0, true);
+        register(1, false);
+        reach(3);
+        assertThat(create(Map.of(VALUES, "false"))).contains("needs flotilla.version 4");
+        reach(4);
+        assertThat(create(Map.of(VALUES, "true"))).contains("it is off on [1]", "schema.registry.listener");
+        assertThat(create(Map.of(VALUES, "false"))).isNull();
+        assertThat(set(Map.of(STRATEGY, "RecordNameStrategy"))).contains("it is off on [1]");
+
+        register(1, true);
+        assertThat(set(Map.of(STRATEGY, "com.example.Own"))).contains("must be TopicNameStrategy");
+        assertThat(set(Map.of(VALUES, "true", "errors.deadletterqueue.group.enable", "true")))
+                .contains("dead-letter");
+        assertThat(set(Map.of(VALUES, "true", STRATEGY, "io.confluent.kafka.serializers.subject.RecordNameStrategy")))
+                .isNull();
+
+        register(1, false);
+        assertThat(set(Map.of(VALUES, "true", "retention.ms", "5"))).isNull();
+        assertThat(set(Map.of())).isNull();
+    }
+
+    @Test
+    void aRestoreKeepsValidationWithoutARegistry() {
+        register(0, false);
+        register(1, false);
+        reach(4);
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1);
+        assertThat(controller
+                        .run(machine -> machine.restoreTopic(topic("t", Map.of(VALUES, "true")), restore, false))
+                        .errorMessage())
+                .isNull();
+        assertThat(controller.image().topic("t").configs()).containsEntry(VALUES, "true");
+    }
+
+    @Test
+    void aLinkLeavesValidationToTheOperator() {
+        MirroredSettings settings = MirroredSettings.of(List.of(DescribeConfigsResponse.Config.builder()
+                .name(VALUES)
+                .value("true")
+                .configSource(ConfigSource.DYNAMIC_TOPIC_CONFIG.code())
+                .build()));
+        assertThat(settings.ignored())
+                .extracting(MirroredSettings.Skipped::name)
+                .containsExactly(VALUES);
+        Map<String, String> own = Map.of("confluent.key.schema.validation", "true");
+        assertThat(settings.appliedTo(own)).isEqualTo(own);
+    }
+}
