@@ -133,8 +133,18 @@ public final class RegistryClient {
                 "/compatibility" + path(subject) + "/versions?verbose=true&normalize=" + normalize,
                 body(schema));
         List<String> reasons = new ArrayList<>();
-        verdict.path("messages").forEach(message -> reasons.add(message.asText()));
+        verdict.path("messages").forEach(message -> sentence(message.asText()).ifPresent(reasons::add));
         return new Verdict(verdict.path("is_compatible").asBoolean(), reasons);
+    }
+
+    /** The API wraps each reason in braces, and adds entries that repeat the old schema and the settings. */
+    private static Optional<String> sentence(String message) {
+        if (message.startsWith("{oldSchema:") || message.startsWith("{validateFields:")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                message.replaceFirst("(?s)^\\{errorType:.*?description:['\"](.*?)['\"]?(, additionalInfo:.*)?}$", "$1")
+                        .replaceFirst("^\\{oldSchemaVersion: (\\d+)}$", "The old schema is version $1"));
     }
 
     /** Deletes a version, or with null the whole subject. */

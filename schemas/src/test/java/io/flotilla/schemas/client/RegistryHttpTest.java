@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.schemas.model.SchemaLimits;
+import io.flotilla.schemas.model.SchemaType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -109,6 +110,17 @@ class RegistryHttpTest {
         assertThat(decode(down, 8).problem()).isEqualTo("loading");
         assertThat(decode(down, 0)).as("a small number in eight bytes").isNull();
         assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void givesReasonsAsSentences() {
+        String body = """
+                {"messages": ["{errorType:'X', description:'Field 'a' is new', additionalInfo:'a'}", "{oldSchemaVersion: 2}", "{oldSchema: '1'}", "other"]}""";
+        RegistryClient registry = new RegistryClient((method, target, json) -> new Transport.Reply(200, body));
+
+        assertThat(registry.check("s", new SchemaText(SchemaType.AVRO, "1", List.of()), false)
+                        .reasons())
+                .containsExactly("Field 'a' is new", "The old schema is version 2", "other");
     }
 
     @Test
