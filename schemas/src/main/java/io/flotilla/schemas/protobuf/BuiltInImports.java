@@ -20,9 +20,9 @@ import io.flotilla.schemas.model.SchemaLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ final class BuiltInImports {
     /** Admits no dots or further slashes, so an import cannot name any other resource. */
     private static final Pattern RESOURCE = Pattern.compile("(google/type|confluent|confluent/types?)/[a-z_]+\\.proto");
 
-    private static final Map<String, FileDescriptor> FILES = new HashMap<>();
+    private static final Map<String, FileDescriptor> FILES = new ConcurrentHashMap<>();
 
     static {
         List.of(
@@ -53,12 +53,13 @@ final class BuiltInImports {
 
     private BuiltInImports() {}
 
-    static synchronized @Nullable FileDescriptor find(String path) {
+    static @Nullable FileDescriptor find(String path) {
         if (!FILES.containsKey(path) && RESOURCE.matcher(path).matches()) {
             // Clients spell the directory of decimal.proto both ways.
             try (InputStream in = BuiltInImports.class.getResourceAsStream(path.replace("/types/", "/type/"))) {
                 if (in != null) {
-                    FILES.put(
+                    // Linking finds imports here, so computeIfAbsent would recurse.
+                    FILES.putIfAbsent(
                             path,
                             new Linker(List.of(), SchemaLimits.DEFAULT)
                                     .link(path, new String(in.readAllBytes(), UTF_8), true));
