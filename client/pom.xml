@@ -18,7 +18,7 @@
 
   <build>
     <plugins>
-      <!-- The scripted server, for the command's tests. -->
+      <!-- The scripted server and answers, for the command's tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -28,7 +28,10 @@
             <configuration>
               <!-- Maven resolves it even in builds that skip tests. -->
               <skip>false</skip>
-              <includes><include>io/flotilla/client/FakeKafka*</include></includes>
+              <includes>
+                <include>io/flotilla/client/FakeKafka*</include>
+                <include>io/flotilla/client/mirror/MirrorAnswers*</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
