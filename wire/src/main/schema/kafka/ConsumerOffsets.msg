@@ -13,7 +13,7 @@ data OffsetCommitValue versions 0-4 flexible 4+
   commitTimestamp  int64
   expireTimestamp  int64   1  = -1 ignorable
   topicId          uuid    4+ tag 0 ignorable
-  copied           bool    4+ tag 10000 ignorable   # a mirror link wrote it; not in Kafka. Since format version 4
+  copyRound        int64   4+ tag 10000 ignorable   # the round in which a mirror link wrote it, or 0; not in Kafka. Since format version 4
 
 data GroupMetadataKey versions 0
   group  string

@@ -133,6 +133,11 @@ public final class BrokerConfig {
         return listeners;
     }
 
+    /** The names of the links that this broker has properties for. */
+    public List<String> mirrorLinks() {
+        return MirrorLinkProperties.links(values.keySet());
+    }
+
     /** The properties behind {@code mirror.link.NAME.}; all are unset for a link that this broker lacks. */
     public ListenerSettings mirrorLink(String name) {
         return MirrorLinkProperties.settings(name, values);

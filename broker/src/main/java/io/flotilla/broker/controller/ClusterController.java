@@ -157,6 +157,11 @@ public final class ClusterController implements StateMachine {
         return new MetadataVoters(state).remove(request);
     }
 
+    /** The term in which this broker leads the metadata. */
+    public int term() {
+        return term;
+    }
+
     /** The next block of producer ids. */
     public Outcome<ProducerIdBlockResponse> allocateProducerIds(ProducerIdBlockRequest request) {
         return ProducerIdBlocks.allocate(state, term);

@@ -53,8 +53,11 @@ final class CopiedOffsets {
         this.metadata = metadata;
     }
 
-    /** Stores the offsets that changed. Answers NON_EMPTY_GROUP for a group in use, and UNKNOWN_TOPIC_ID if a topic is no unpromoted mirror. */
-    Outcome<ErrorCode> copy(CopyGroupOffsetsRequest.Group source) {
+    /**
+     * Stores the offsets that changed, and all of a mirror's last round, so that no delayed request can follow that. Answers NON_EMPTY_GROUP
+     * for a group in use, UNKNOWN_TOPIC_ID if a topic is no unpromoted mirror, and STALE_CONTROLLER_EPOCH if a later round wrote an offset.
+     */
+    Outcome<ErrorCode> copy(long round, CopyGroupOffsetsRequest.Group source) {
         Group group = groups.get(source.groupId());
         if (ids.typeOf(source.groupId()) != null || (group != null && isUsedHere(group))) {
             return Outcome.read(ErrorCode.NON_EMPTY_GROUP);
@@ -67,7 +70,12 @@ final class CopiedOffsets {
             TopicInfo topic = image.topic(each.topicId());
             if (mirror == null || topic == null || !mirror.stage().copies()) {
                 result = ErrorCode.UNKNOWN_TOPIC_ID;
-            } else if (group == null || !isCurrent(group.offsets.get(topic.name(), each.partition()), each)) {
+                continue;
+            }
+            CommittedOffset stored = group == null ? null : group.offsets.get(topic.name(), each.partition());
+            if (stored != null && stored.topicId().equals(topic.id()) && stored.copyRound() > round) {
+                result = ErrorCode.STALE_CONTROLLER_EPOCH;
+            } else if (each.last() || !isCurrent(stored, each)) {
                 // Without an epoch: the source's would make consumers wait for ever for one that high.
                 CommittedOffset offset = new CommittedOffset(
                         each.offset(),
@@ -76,7 +84,7 @@ final class CopiedOffsets {
                         clock.millis(),
                         CommittedOffset.NO_EXPIRY,
                         topic.id(),
-                        true);
+                        round);
                 records.add(GroupRecords.offset(source.groupId(), topic.name(), each.partition(), offset));
             }
         }

@@ -147,8 +147,8 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     /** Stores the offsets that a mirror link read at its source; answers NON_EMPTY_GROUP if this cluster uses the group itself. */
-    public Outcome<ErrorCode> copyOffsets(CopyGroupOffsetsRequest.Group source) {
-        return copied.copy(source);
+    public Outcome<ErrorCode> copyOffsets(long round, CopyGroupOffsetsRequest.Group source) {
+        return copied.copy(round, source);
     }
 
     /** Like {@link #commit}, to be submitted as a transactional write: the offsets stay pending until its marker. */

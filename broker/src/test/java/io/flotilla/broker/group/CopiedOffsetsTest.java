@@ -26,6 +26,7 @@ class CopiedOffsetsTest {
 
     private final GroupBed bed = new GroupBed();
     private final Controllers metadata = Controllers.withBrokers(1);
+    private long rounds;
 
     @BeforeEach
     void mirrorOrders() {
@@ -83,10 +84,32 @@ class CopiedOffsetsTest {
         assertThat(stored()).isNull();
     }
 
+    @Test
+    void aDelayedRequestDoesNotOverwriteALaterRoundEvenAfterAFailover() {
+        assertThat(copy(30, 9, false)).isEqualTo(ErrorCode.NONE);
+        bed.failOver();
+
+        assertThat(copy(20, 7, false)).isEqualTo(ErrorCode.STALE_CONTROLLER_EPOCH);
+        assertThat(stored().offset()).isEqualTo(9);
+    }
+
+    @Test
+    void theLastRoundFencesEarlierOnesEvenIfItChangesNoOffset() {
+        assertThat(copy(30, 5, true)).isEqualTo(ErrorCode.NONE);
+        bed.failOver();
+
+        copy(20, 7, false);
+        assertThat(stored().offset()).isEqualTo(5);
+    }
+
     private ErrorCode copy(long offset) {
+        return copy(++rounds, offset, false);
+    }
+
+    private ErrorCode copy(long round, long offset, boolean last) {
         var group = new CopyGroupOffsetsRequest.Group(
-                GroupBed.GROUP, List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "")));
-        return bed.ask(machine -> machine.copyOffsets(group));
+                GroupBed.GROUP, List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "", last)));
+        return bed.ask(machine -> machine.copyOffsets(round, group));
     }
 
     private CommittedOffset stored() {

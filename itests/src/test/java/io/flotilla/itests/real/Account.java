@@ -49,6 +49,14 @@ record Account(String name, String bootstrap, Path file) {
                 .collect(Collectors.joining());
     }
 
+    /** The broker properties of a mirror link that logs in as this user. */
+    Map<String, String> linkProperties(String link) {
+        return settings().entrySet().stream()
+                .collect(Collectors.toMap(
+                        setting -> "mirror.link." + link + "." + setting.getKey(),
+                        setting -> setting.getValue().toString()));
+    }
+
     /** For scripts: bootstrap servers, CA file, user and password. */
     String[] arguments() {
         return new String[] {bootstrap, TestCertificates.CA_FILE.toString(), name, password()};

@@ -2,6 +2,8 @@ package io.flotilla.itests.real;
 
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +63,14 @@ final class SaslBroker implements AutoCloseable {
 
     Admin admin() {
         return clients("SCRAM-SHA-512", "admin", PASSWORD).admin();
+    }
+
+    /** Runs commands as admin. */
+    Cli cli() throws IOException {
+        Path file = data.resolveSibling(data.getFileName() + ".properties");
+        Account admin = new Account("admin", bootstrap, file);
+        Files.writeString(file, admin.properties("").replace(admin.password(), PASSWORD));
+        return admin.cli();
     }
 
     String createTopic(String topic) throws Exception {

@@ -42,7 +42,7 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
     public CompletableFuture<CopyGroupOffsetsResponse> handle(RequestContext context, CopyGroupOffsetsRequest request) {
         List<CompletableFuture<Short>> errors = request.groups().stream()
                 .map(group -> GroupCalls.part(
-                        groups.submit(group.groupId(), machine -> machine.copyOffsets(group)),
+                        groups.submit(group.groupId(), machine -> machine.copyOffsets(request.round(), group)),
                         ErrorCode::code,
                         ErrorCode::code))
                 .toList();

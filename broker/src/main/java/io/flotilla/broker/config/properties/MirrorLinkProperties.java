@@ -9,6 +9,7 @@ import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -127,12 +128,18 @@ public final class MirrorLinkProperties {
 
     /** Reports the links whose properties are incomplete or contradict each other. */
     public static void check(ConfigDraft draft) {
-        draft.entries.keySet().stream()
+        links(draft.entries.keySet()).forEach(link -> check(draft, settings(link, draft.values)));
+    }
+
+    /** Returns the links to which some of these properties belong, in order. */
+    public static List<String> links(Collection<String> properties) {
+        return properties.stream()
                 .map(PREFIXED::matcher)
                 .filter(Matcher::matches)
                 .map(parts -> parts.group(1))
                 .distinct()
-                .forEach(link -> check(draft, settings(link, draft.values)));
+                .sorted()
+                .toList();
     }
 
     private static void check(ConfigDraft draft, ListenerSettings link) {

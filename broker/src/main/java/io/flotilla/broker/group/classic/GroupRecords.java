@@ -79,7 +79,7 @@ public final class GroupRecords {
                 .commitTimestamp(offset.commitTimestamp())
                 .expireTimestamp(offset.expireTimestamp())
                 .topicId(offset.topicId())
-                .copied(offset.copied())
+                .copyRound(offset.copyRound())
                 .build();
         return new MachineRecord(offsetKey(groupId, topic, partition), encode(version, value, version));
     }
@@ -98,7 +98,7 @@ public final class GroupRecords {
                 value.commitTimestamp(),
                 value.expireTimestamp(),
                 value.topicId(),
-                value.copied());
+                value.copyRound());
     }
 
     /** The group in a record's value, as it is after a change of leader: stable if it has members. */

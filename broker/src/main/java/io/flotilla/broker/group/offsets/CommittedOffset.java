@@ -10,7 +10,7 @@ import java.util.UUID;
  * @param commitTimestamp milliseconds since the epoch
  * @param expireTimestamp when the client wants it forgotten, -1 for the broker's retention
  * @param topicId {@link TopicPartition#NO_TOPIC_ID} when it was written without one
- * @param copied whether a mirror link wrote it, and no client of this cluster
+ * @param copyRound the round in which a mirror link wrote it; 0 if a client of this cluster did
  */
 public record CommittedOffset(
         long offset,
@@ -19,11 +19,11 @@ public record CommittedOffset(
         long commitTimestamp,
         long expireTimestamp,
         UUID topicId,
-        boolean copied) {
+        long copyRound) {
     /** An offset that a client committed. */
     public CommittedOffset(
             long offset, int leaderEpoch, String metadata, long commitTimestamp, long expireTimestamp, UUID topicId) {
-        this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, false);
+        this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, 0);
     }
 
     /** Stands for "no time of its own". */
@@ -32,6 +32,11 @@ public record CommittedOffset(
     /** Replaces an offset that a transaction may still change, for a reader that requires stable offsets. */
     public static final CommittedOffset UNSTABLE =
             new CommittedOffset(-1, -1, "", Long.MIN_VALUE, NO_EXPIRY, TopicPartition.NO_TOPIC_ID);
+
+    /** Whether a mirror link wrote it. */
+    public boolean copied() {
+        return copyRound > 0;
+    }
 
     /** Whether this belongs to the topic with that id, as far as both are known. */
     public boolean isFor(UUID id) {

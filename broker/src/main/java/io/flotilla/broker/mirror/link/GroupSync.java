@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -27,9 +28,13 @@ final class GroupSync {
     /** By mirror: why some offsets for it are missing. */
     private final Map<UUID, String> incomplete = new HashMap<>();
 
+    /** The names of the mirrors that may open after this round. */
+    private final Set<String> drained;
+
     private int copiedGroups;
 
-    GroupSync(Round round, MirrorPartitions local) {
+    GroupSync(Round round, MirrorPartitions local, List<String> drained) {
+        this.drained = Set.copyOf(drained);
         this.round = round;
         this.local = local;
     }
@@ -103,12 +108,13 @@ final class GroupSync {
                 mirror.topicId(),
                 commit.partition(),
                 Math.min(commit.offset(), partition.copiedOffset()),
-                commit.metadata()));
+                commit.metadata(),
+                drained.contains(commit.topic())));
     }
 
     private CompletableFuture<Void> send(int coordinator, List<CopyGroupOffsetsRequest.Group> groups) {
         return round.services()
-                .ask(coordinator, CopyGroupOffsetsResponse.class, new CopyGroupOffsetsRequest(groups))
+                .ask(coordinator, CopyGroupOffsetsResponse.class, new CopyGroupOffsetsRequest(round.number(), groups))
                 .thenAccept(response -> {
                     for (int i = 0; i < groups.size(); i++) {
                         answered(

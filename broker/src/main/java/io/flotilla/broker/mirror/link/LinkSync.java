@@ -6,14 +6,12 @@ import io.flotilla.broker.metadata.MirrorLink;
 import io.flotilla.broker.metadata.MirrorStage;
 import io.flotilla.broker.metadata.Mirrors;
 import io.flotilla.broker.mirror.LinkReports.Report;
-import io.flotilla.broker.mirror.rules.MirroredAcls;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +55,7 @@ final class LinkSync {
 
     /** Starts a round if none runs, and the interval has passed or a link or mirror has changed. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
-    void poll(MetadataImage image, MirrorLink link) {
+    void poll(MetadataImage image, MirrorLink link, Supplier<CompletableFuture<Long>> nextRound) {
         if (running || !isDue(image.mirrors(), link)) {
             return;
         }
@@ -68,8 +66,11 @@ final class LinkSync {
             return;
         }
         running = true;
-        SourceView.read(source)
-                .thenCompose(view -> run(Round.begin(services, image, link, view)))
+        nextRound
+                .get()
+                .thenCompose(number ->
+                        SourceView.read(source).thenApply(view -> Round.begin(number, services, image, link, view)))
+                .thenCompose(this::run)
                 .whenComplete((result, failure) -> finished(link, result, failure));
     }
 
@@ -93,43 +94,22 @@ final class LinkSync {
 
     /** ACLs come before topics, so that a new mirror is never readable without its denials. */
     private CompletableFuture<Report> run(Round round) {
-        return followAcls(round)
-                .thenCompose(nothing -> new TopicSync(round).run())
+        AclSync acls = new AclSync(round);
+        return acls.run()
+                .thenCompose(nothing -> new TopicSync(round, acls).run())
                 .thenCompose(
                         nothing -> MirrorPartitions.local(services, round.link().name()))
-                .thenCompose(local -> {
-                    GroupSync groups = new GroupSync(round, local);
-                    return draining.drained(round, local)
-                            .thenCompose(drained ->
-                                    groups.run().thenCompose(nothing -> draining.open(round, drained, groups)))
+                .thenCompose(local -> draining.drained(round, local).thenCompose(drained -> {
+                    GroupSync groups = new GroupSync(round, local, drained);
+                    return groups.run()
+                            .thenCompose(nothing -> draining.open(round, drained, groups))
                             .thenCompose(nothing -> LateRecords.report(round, local))
                             .thenApply(nothing -> new Report(
                                     null,
                                     services.environment().clock().millis(),
                                     groups.copiedGroups(),
                                     round.notices().toList()));
-                });
-    }
-
-    private CompletableFuture<Void> followAcls(Round round) {
-        if (!round.link().acls()) {
-            return Futures.done();
-        }
-        Consumer<MirroredAcls.Skipped> notice =
-                acl -> round.notices().add(Notices.Kind.ACL, acl.acl(), acl.reason() + "; " + acl.advice());
-        return round.source()
-                .acls()
-                .thenCompose(acls -> {
-                    acls.refused().forEach(notice);
-                    return services.run(
-                                    controller -> controller.mirrorUpdates().followAcls(round.link(), acls.copied()))
-                            .thenAccept(skipped -> Stream.concat(skipped.stream(), acls.ignored().stream())
-                                    .forEach(notice));
-                })
-                .exceptionally(failure -> {
-                    round.notices().add(Notices.Kind.ACL, "*", Futures.explain(failure));
-                    return null;
-                });
+                }));
     }
 
     private void finished(MirrorLink link, @Nullable Report result, @Nullable Throwable failure) {

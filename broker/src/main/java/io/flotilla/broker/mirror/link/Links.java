@@ -1,11 +1,13 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.Mirrors;
 import io.flotilla.broker.mirror.LinkReports;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -21,6 +23,7 @@ public final class Links implements LinkReports {
     private final PeriodicTask polling;
     private final Map<String, LinkSync> syncs = new ConcurrentSkipListMap<>();
     private boolean started;
+    private long rounds;
 
     /** @param leading whether this broker leads the metadata; any thread */
     public Links(LinkServices services, BooleanSupplier leading) {
@@ -71,8 +74,14 @@ public final class Links implements LinkReports {
         retain(image.mirrors());
         image.mirrors().links().forEach((name, link) -> syncs.computeIfAbsent(
                         name, first -> new LinkSync(services, link))
-                .poll(image, link));
+                .poll(image, link, this::nextRound));
         openings.poll(image);
+    }
+
+    /** A term has one leader, and a broker that restarts leads in a later term. */
+    private CompletableFuture<Long> nextRound() {
+        return services.run(controller -> Outcome.read(controller.term()))
+                .thenApply(term -> ((long) term << Integer.SIZE) + ++rounds);
     }
 
     private void retain(Mirrors wanted) {

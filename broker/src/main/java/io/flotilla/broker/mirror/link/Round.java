@@ -10,17 +10,19 @@ import java.util.TreeMap;
 /**
  * What the steps of one round of a link share.
  *
+ * @param number higher than that of every earlier round, whichever broker ran it
  * @param followed by name, the link's mirrors in {@code image} that still copy a topic that the source has
  */
 record Round(
+        long number,
         LinkServices services,
         MetadataImage image,
         MirrorLink link,
         SourceView source,
         SortedMap<String, MirrorTopic> followed,
         Notices notices) {
-    static Round begin(LinkServices services, MetadataImage image, MirrorLink link, SourceView source) {
-        Round round = new Round(services, image, link, source, new TreeMap<>(), new Notices());
+    static Round begin(long number, LinkServices services, MetadataImage image, MirrorLink link, SourceView source) {
+        Round round = new Round(number, services, image, link, source, new TreeMap<>(), new Notices());
         round.mirrors().forEach((name, mirror) -> {
             if (mirror.stage().copies()) {
                 String mismatch = source.mismatch(name, mirror);

@@ -26,8 +26,10 @@ final class TopicSync {
     private final Round round;
     private final LinkServices services;
     private final MirrorLink link;
+    private final AclSync acls;
 
-    TopicSync(Round round) {
+    TopicSync(Round round, AclSync acls) {
+        this.acls = acls;
         this.round = round;
         this.services = round.services();
         this.link = round.link();
@@ -66,6 +68,9 @@ final class TopicSync {
                                 round.image(),
                                 name,
                                 theirs.topic(round.source().topic(name).id()));
+                if (obstacle == null) {
+                    obstacle = acls.obstacle(name);
+                }
                 if (obstacle == null) {
                     missing.add(name);
                 } else {

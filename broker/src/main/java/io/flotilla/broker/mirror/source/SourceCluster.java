@@ -29,7 +29,7 @@ public final class SourceCluster {
     private static final int MAX_ATTEMPTS = 4;
 
     private final ListenerSettings link;
-    private final int nodeId;
+    private final BrokerConfig config;
     private final Environment environment;
     private final EventLoop loop;
     private final @Nullable String expectedClusterId;
@@ -49,7 +49,7 @@ public final class SourceCluster {
             Environment environment,
             EventLoop loop) {
         this.link = config.mirrorLink(link);
-        this.nodeId = config.nodeId();
+        this.config = config;
         this.environment = environment;
         this.loop = loop;
         this.expectedClusterId = expectedClusterId;
@@ -71,10 +71,15 @@ public final class SourceCluster {
     /** Runs a request on whichever broker answers it, trying several. */
     public <R> CompletableFuture<R> any(Function<SourceConnection, CompletableFuture<R>> request) {
         if (general.isEmpty()) {
+            List<String> known = config.mirrorLinks();
             return CompletableFuture.failedFuture(new SourceException(
                     SourceException.Kind.CONFIGURATION,
-                    "Broker " + nodeId + " lacks the property " + link.key(MirrorLinkProperties.BOOTSTRAP_SERVERS)
-                            + "; add the link's properties to every broker, and restart them one by one"));
+                    "Broker " + config.nodeId() + " lacks the property "
+                            + link.key(MirrorLinkProperties.BOOTSTRAP_SERVERS)
+                            + (known.isEmpty()
+                                    ? "; "
+                                    : " and has only the links " + String.join(", ", known) + "; correct the name, or ")
+                            + "add the link's properties to every broker, and restart them one by one"));
         }
         return attempt(request, Math.min(general.size(), MAX_ATTEMPTS), null);
     }

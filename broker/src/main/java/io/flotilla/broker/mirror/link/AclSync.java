@@ -1,0 +1,74 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.mirror.rules.MirroredAcls;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Operation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One round's work on ACLs. It also tells which new mirrors would lack the protection that the source gives their topics. */
+final class AclSync {
+    private final Round round;
+    private final LinkServices services;
+
+    /** The source's protective ACLs that this cluster lacks after {@link #run}; null while they are unknown. */
+    private @Nullable List<Acl> missing;
+
+    AclSync(Round round) {
+        this.round = round;
+        this.services = round.services();
+    }
+
+    /** Never fails: existing mirrors keep following their source. */
+    CompletableFuture<Void> run() {
+        if (!round.link().acls()) {
+            missing = List.of();
+            return Futures.done();
+        }
+        return round.source().acls().thenCompose(this::follow).exceptionally(failure -> {
+            round.notices().add(Notices.Kind.ACL, "*", Futures.explain(failure));
+            return null;
+        });
+    }
+
+    /** Returns why the topic must not get a mirror yet; null if it may. */
+    @Nullable
+    String obstacle(String topic) {
+        if (missing == null) {
+            return "it waits until the link can copy the source's ACLs, which may protect it";
+        }
+        return missing.stream()
+                .filter(acl -> MirroredAcls.coversTopic(acl, topic))
+                .findFirst()
+                .map(acl -> "it waits for the ACL '" + MirroredAcls.describe(acl)
+                        + "'; create that here, or update the link with --no-acls")
+                .orElse(null);
+    }
+
+    private CompletableFuture<Void> follow(MirroredAcls source) {
+        source.refused().forEach(this::report);
+        return services.run(controller -> controller.mirrorUpdates().followAcls(round.link(), source.copied()))
+                .thenAccept(skipped -> {
+                    skipped.forEach(this::report);
+                    source.ignored().forEach(this::report);
+                    // One round copies only so many ACLs, and none once a promotion has begun.
+                    var local = services.image().acls().all();
+                    missing = source.copied().stream()
+                            .filter(acl -> protects(acl) && !local.contains(acl))
+                            .toList();
+                });
+    }
+
+    /** A mirror refuses writes anyway. Where a topic without ACLs is open to everyone, an allowance protects it too. */
+    private boolean protects(Acl acl) {
+        return acl.allows()
+                ? services.config().get(AuthorizerProperties.ALLOW_UNPROTECTED)
+                : acl.operation() != Operation.WRITE;
+    }
+
+    private void report(MirroredAcls.Skipped acl) {
+        round.notices().add(Notices.Kind.ACL, acl.acl(), acl.reason() + "; " + acl.advice());
+    }
+}
