@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code flotilla bench}: compares systems, or takes profiles. */
 @Command(
         name = "bench",
-        subcommands = {PairCommand.class, ScaleCommand.class, MicroCommand.class},
+        subcommands = {PairCommand.class, ScaleCommand.class, MirrorCommand.class, MicroCommand.class},
         description = {
             "Compare Flotilla with Apache Kafka on this machine.",
             "",

@@ -100,6 +100,11 @@ final class Session implements AutoCloseable {
         return start(system, programs, moreProperties);
     }
 
+    /** Starts a further cluster, and leaves the page cache to the one that runs. */
+    BenchCluster startBeside(SystemUnderTest system, String moreProperties) throws IOException {
+        return start(system, programs, moreProperties);
+    }
+
     /** Starts the kind of cluster that a workload needs. */
     BenchCluster start(SystemUnderTest system, Workload.Cluster kind) throws IOException {
         if (kind != Workload.Cluster.EMPTY) {

@@ -63,6 +63,16 @@ public final class Programs {
         return run(type, command, timeoutSeconds, arguments);
     }
 
+    /** Starts a class of Apache Kafka's that runs until the caller ends it. It counts as a broker for pinning. */
+    public Process startKafkaProgram(String type, String heap, Path properties) throws IOException {
+        List<String> command = kafkaCommand(List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+UseG1GC"), type);
+        command.add(properties.toString());
+        Path log = Files.createTempFile(processes.directory(), "program-", ".log");
+        return processes.start(new ProcessBuilder(pinning.broker(command))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile()));
+    }
+
     /** Runs a class of this program's in a JVM of its own and returns what it printed. */
     public String ownProgram(Class<?> type, int timeoutSeconds, Object... arguments) throws IOException {
         return run(type.getSimpleName(), ownCommand(type, arguments), timeoutSeconds);
