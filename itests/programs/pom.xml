@@ -15,6 +15,7 @@
     <module>connect</module>
     <module>flink</module>
     <module>kafka-2.8</module>
+    <module>kafka-2.8-broker</module>
     <module>kafka-3.9</module>
     <module>kafka-4.4</module>
     <module>spark</module>

@@ -47,6 +47,11 @@ final class Clients {
         return bootstrap;
     }
 
+    /** These clients with one more setting. */
+    Clients plus(String name, Object value) {
+        return new Clients(bootstrap, with(Map.of(name, value)));
+    }
+
     Admin admin() {
         return Admin.create(with(Map.of()));
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -235,12 +236,17 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Waits until every broker that was started, and not ended since, says that it is ready. */
     public void awaitReady() {
+        awaitReady(Await.SOON);
+    }
+
+    /** @param limit for each broker */
+    void awaitReady(Duration limit) {
         for (int id = 1; id <= brokers.size(); id++) {
             BrokerProcess broker = broker(id);
             if (broker.isWanted()) {
                 String name = "broker " + id;
                 Await.until(
-                        Await.SOON,
+                        limit,
                         () -> name + " is ready; its log:\n" + logOrNothing(broker),
                         () -> broker.isReady() || !broker.isRunning());
                 if (!broker.isRunning()) {

@@ -11,18 +11,22 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Three broker processes with SASL_SSL, SCRAM and ACLs. A test takes it as a parameter through {@link Shared}. */
+/** Broker processes with SASL_SSL, SCRAM and ACLs. A test takes three as a parameter through {@link Shared}. */
 final class SecuredCluster implements AutoCloseable {
-    private static final int BROKERS = 3;
+    private final Path directory;
+    private final ProcessCluster brokers;
+    private final Account admin;
 
-    private final Path directory = TestDirectory.empty("secured");
-    private final ProcessCluster brokers = ProcessCluster.stopped(BROKERS, directory);
-    private final Account admin = Account.create("admin", brokers.bootstrap(), directory);
-
-    private SecuredCluster() {
+    /** Starts a cluster for one test, with further properties. */
+    SecuredCluster(String name, int count, Map<String, String> more) {
+        directory = TestDirectory.empty(name);
+        brokers = ProcessCluster.stopped(count, directory);
+        admin = Account.create("admin", brokers.bootstrap(), directory);
         try {
-            for (int id = 1; id <= BROKERS; id++) {
-                brokers.startBroker(id, Release.PRESENT, properties(id));
+            for (int id = 1; id <= count; id++) {
+                Map<String, String> properties = properties(id);
+                properties.putAll(more);
+                brokers.startBroker(id, Release.PRESENT, properties);
             }
             brokers.awaitReady();
             awaitLogin(admin);
@@ -47,6 +51,10 @@ final class SecuredCluster implements AutoCloseable {
         all.put("super.users", "User:" + admin.name());
         all.put("transaction.state.log.num.partitions", "5");
         return all;
+    }
+
+    ProcessCluster brokers() {
+        return brokers;
     }
 
     /** The super user. */
@@ -89,7 +97,9 @@ final class SecuredCluster implements AutoCloseable {
 
         @Override
         public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-            return context.getRoot().getStore(NAMESPACE).getOrComputeIfAbsent("cluster", key -> new SecuredCluster());
+            return context.getRoot()
+                    .getStore(NAMESPACE)
+                    .getOrComputeIfAbsent("cluster", key -> new SecuredCluster("secured", 3, Map.of()));
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.flotilla.itests.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,19 +18,21 @@ final class SparkTest {
         user.clients().createTopic("spark-in", 3);
         user.clients().createTopic("spark-out", 3);
 
-        Command job = Program.of(
-                        "spark",
-                        "io.flotilla.programs.SparkCopy",
-                        "-Xmx1g",
-                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                        "--add-opens=java.base/sun.util.calendar=ALL-UNNAMED")
-                .and(user.file().toString())
-                .in(TestDirectory.empty("spark"))
-                .within(Duration.ofMinutes(5));
+        Command job = job("SparkCopy").and(user.file().toString()).in(TestDirectory.empty("spark"));
 
         assertThat(job.run().orFail().lines()).containsExactly("copied 100", "copied 100");
         assertThat(Clients.values(user.clients().consumeAll("spark-out")))
                 .containsExactlyInAnyOrder(Clients.numbered("VALUE", 200));
+    }
+
+    static Command job(String name) throws IOException {
+        return Program.of(
+                        "spark",
+                        "io.flotilla.programs." + name,
+                        "-Xmx1g",
+                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                        "--add-opens=java.base/sun.util.calendar=ALL-UNNAMED")
+                .within(Duration.ofMinutes(5));
     }
 }

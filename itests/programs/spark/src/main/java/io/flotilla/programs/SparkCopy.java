@@ -19,19 +19,8 @@ public final class SparkCopy {
 
     /** Argument: a file of client properties. */
     public static void main(String[] arguments) throws Exception {
-        Properties connection = new Properties();
-        try (var in = Files.newInputStream(Path.of(arguments[0]))) {
-            connection.load(in);
-        }
-        Map<String, String> options = new HashMap<>();
-        connection.forEach((name, value) -> options.put("kafka." + name, (String) value));
-        try (SparkSession spark = SparkSession.builder()
-                .master("local[2]")
-                .config("spark.driver.host", "127.0.0.1")
-                .config("spark.driver.bindAddress", "127.0.0.1")
-                .config("spark.ui.enabled", false)
-                .config("spark.log.level", "WARN")
-                .getOrCreate()) {
+        Map<String, String> options = options(arguments[0]);
+        try (SparkSession spark = session()) {
             for (int first : new int[] {0, 100}) {
                 spark.range(first, first + 100)
                         .selectExpr("string(id) AS key", "concat('value', id) AS value")
@@ -43,6 +32,26 @@ public final class SparkCopy {
                 System.out.println("copied " + copyNewRecords(spark, options));
             }
         }
+    }
+
+    static Map<String, String> options(String file) throws Exception {
+        Properties connection = new Properties();
+        try (var in = Files.newInputStream(Path.of(file))) {
+            connection.load(in);
+        }
+        Map<String, String> options = new HashMap<>();
+        connection.forEach((name, value) -> options.put("kafka." + name, (String) value));
+        return options;
+    }
+
+    static SparkSession session() {
+        return SparkSession.builder()
+                .master("local[2]")
+                .config("spark.driver.host", "127.0.0.1")
+                .config("spark.driver.bindAddress", "127.0.0.1")
+                .config("spark.ui.enabled", false)
+                .config("spark.log.level", "WARN")
+                .getOrCreate();
     }
 
     private static long copyNewRecords(SparkSession spark, Map<String, String> options) throws Exception {
