@@ -152,7 +152,9 @@ final class FeatureFixture {
     void assertWhole() throws Exception {
         try (Admin admin = clients.admin()) {
             assertThat(get(admin.describeUserScramCredentials().users())).containsExactly("alice");
-            assertThat(get(admin.describeAcls(AclBindingFilter.ANY).values())).containsExactly(ACL);
+            assertThat(get(admin.describeAcls(AclBindingFilter.ANY).values()))
+                    .filteredOn(acl -> acl.entry().principal().equals("User:alice"))
+                    .containsExactly(ACL);
             assertThat(get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities()))
                     .isEqualTo(Map.of(ALICE, Map.of("producer_byte_rate", 1024.0)));
             assertThat(get(admin.describeConsumerGroups(List.of("members")).all())

@@ -41,6 +41,10 @@ final class FixtureTest {
             if (hasFeatures) {
                 new FeatureFixture(clients).assertWhole();
             }
+            MirrorFixture mirrors = new MirrorFixture(clients);
+            if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
+                mirrors.assertWhole();
+            }
             assertThat(clients.formatVersion(1)).isEqualTo(Feature.FORMAT.highest());
             assertThat(clients.produce(new TopicPartition("codec-lz4", 0), "new")
                             .get(0)
@@ -49,6 +53,9 @@ final class FixtureTest {
 
             assertThat(cluster.stop(1)).isZero();
             cluster.assertLogsClean();
+            if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
+                mirrors.assertStored(cluster.data(1));
+            }
             List<Problem> problems = new ArrayList<>();
             new Verifier(new JdkFileSystem(), problems::add).verify(cluster.data(1));
             assertThat(problems).isEmpty();

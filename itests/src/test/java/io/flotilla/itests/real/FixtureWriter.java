@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  *     -Dflotilla.fixture=format-1 -Dflotilla.fixture.commit=6ee6c6c9
  * </pre>
  *
- * Without a commit, the present code writes it, and a {@link FeatureFixture} too.
+ * Without a commit, the present code writes it, with a {@link FeatureFixture} and a {@link MirrorFixture}.
  */
 @EnabledIfSystemProperty(named = "flotilla.fixture", matches = ".+")
 final class FixtureWriter {
@@ -29,19 +29,25 @@ final class FixtureWriter {
     void write() throws Exception {
         String commit = System.getProperty("flotilla.fixture.commit");
         Release release = commit == null ? Release.PRESENT : Release.build(commit);
-        try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-writer"))) {
+        try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-writer"));
+                SaslBroker source = new SaslBroker("fixture-source", Map.of("offsets.topic.num.partitions", "1"))) {
             Map<String, String> properties =
                     new HashMap<>(commit == null ? FeatureFixture.properties(cluster.data(1)) : Fixture.PROPERTIES);
             properties.put("log.cleaner.backoff.ms", "200");
             properties.put("log.retention.check.interval.ms", "1000");
+            if (commit == null) {
+                properties.putAll(MirrorFixture.properties(source));
+            }
             Clients clients = new Clients(cluster.bootstrap());
             Fixture fixture = new Fixture(clients);
+            MirrorFixture mirrors = new MirrorFixture(clients);
             // Restarts, so that every log has several terms, and the metadata log has records after its snapshot.
             cluster.startBroker(1, release, properties);
             cluster.awaitReady();
             fixture.writeFirstHalf();
             if (commit == null) {
                 new FeatureFixture(clients).write();
+                mirrors.writeFirstHalf(source);
             }
             assertThat(cluster.stop(1)).isZero();
             if (!Release.FIRST_COMMIT.equals(commit)) {
@@ -51,6 +57,10 @@ final class FixtureWriter {
             cluster.awaitReady();
             fixture.writeSecondHalf();
             fixture.assertWhole();
+            if (commit == null) {
+                mirrors.writeSecondHalf(source);
+                mirrors.assertWhole();
+            }
             assertThat(cluster.stop(1)).isZero();
             cluster.assertLogsClean();
             zip(cluster.data(1), FixtureTest.FIXTURES.resolve(System.getProperty("flotilla.fixture") + ".zip"));
