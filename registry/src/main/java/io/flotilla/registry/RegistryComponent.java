@@ -8,7 +8,6 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.RegistryListener;
 import io.flotilla.broker.config.listeners.ListenerConfig;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.env.FairWorkers;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.http.server.HttpServer;
 import io.flotilla.broker.http.server.ServerOptions;
@@ -80,7 +79,6 @@ final class RegistryComponent implements Component {
                 config.get(RegistryProperties.MAX_DEPTH),
                 config.get(RegistryProperties.MAX_REFERENCES),
                 SchemaLimits.DEFAULT.maxDecodedChars());
-        int parsers = config.get(RegistryProperties.PARSER_THREADS);
         this.core = core;
         this.follower = new Follower(topic, thread);
         ParsedSchemas parsed = new ParsedSchemas(limits);
@@ -97,8 +95,7 @@ final class RegistryComponent implements Component {
                 new Capacity(
                         config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES)),
                 core.scheduler().pool("registry-answer", ANSWER_THREADS),
-                new FairWorkers(
-                        core.scheduler().pool("registry-parser", parsers), parsers, Backend.MAX_WAITING_TO_PARSE));
+                core.scheduler().pool("registry-parser", config.get(RegistryProperties.PARSER_THREADS)));
         this.following = PeriodicTask.everyAsync(
                 timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> report(failure)));
         this.counts = new RequestCounts(core.metrics());

@@ -56,7 +56,7 @@ final class Cluster implements AutoCloseable {
         disks = Stream.generate(MemoryFileSystem::new).limit(size).toArray(MemoryFileSystem[]::new);
         brokers = new Broker[size];
         List<ServerSocket> sockets = new ArrayList<>();
-        while (sockets.size() < 2 * size) {
+        while (sockets.size() < 3 * size) {
             sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
         }
         ports = sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
@@ -82,7 +82,7 @@ final class Cluster implements AutoCloseable {
                         .mapToObj(id -> id + "@" + address(id))
                         .collect(Collectors.joining(",")),
                 "metrics.listener",
-                "127.0.0.1:0",
+                "127.0.0.1:" + ports[2 * brokers.length + broker],
                 "log.dirs",
                 "/data",
                 "schema.registry.listener",
@@ -103,11 +103,15 @@ final class Cluster implements AutoCloseable {
 
     /** Sends a request such as {@code GET /subjects}. */
     Reply send(int broker, String request, String body, String... headers) {
+        return send(broker, request, body.getBytes(UTF_8), headers);
+    }
+
+    Reply send(int broker, String request, byte[] body, String... headers) {
         String[] parts = request.split(" ", 2);
         HttpRequest.Builder builder = HttpRequest.newBuilder(
                         URI.create(scheme + "://127.0.0.1:" + ports[brokers.length + broker] + parts[1]))
                 .timeout(Duration.ofSeconds(60))
-                .method(parts[0], HttpRequest.BodyPublishers.ofString(body))
+                .method(parts[0], HttpRequest.BodyPublishers.ofByteArray(body))
                 .header("Content-Type", "application/json");
         for (int i = 0; i < headers.length; i += 2) {
             builder.setHeader(headers[i], headers[i + 1]);
@@ -115,6 +119,13 @@ final class Cluster implements AutoCloseable {
         HttpResponse<String> response = http.sendAsync(builder.build(), HttpResponse.BodyHandlers.ofString())
                 .join();
         return new Reply(response.statusCode(), response.body());
+    }
+
+    String metrics(int broker) {
+        URI page = URI.create("http://127.0.0.1:" + ports[2 * brokers.length + broker] + "/metrics");
+        return http.sendAsync(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
     }
 
     /** Returns the status line for a GET with a Host header, which the JDK's client does not let us set. */

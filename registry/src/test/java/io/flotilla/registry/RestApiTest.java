@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.testing.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,7 +104,7 @@ class RestApiTest {
         register("nick", nullable).id();
         expect("""
                 GET /subjects/evolve/versions -> [1,2,3]
-                DELETE /config/evolve -> {'compatibilityLevel':'NONE'}
+                DELETE /config/evolve -> {'compatibilityLevel':'NONE','compatibility':'NONE'}
                 DELETE /config/evolve -> 40401""");
     }
 
@@ -202,5 +206,112 @@ class RestApiTest {
                 .toList();
         assertThat(ids.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
         assertThat(send("GET /subjects/race/versions", "").json()).hasSize(12);
+    }
+
+    @Test
+    void latestIsTheNewestLiveVersionInAPermanentDeletion() {
+        register("late", "'int'").id();
+        register("late", "'long'").id();
+        expect("""
+                DELETE /subjects/late/versions/latest -> 2
+                DELETE /subjects/late/versions/latest?permanent=true -> 40407
+                DELETE /subjects/late/versions/-1/ -> 1
+                DELETE /subjects/late/versions/latest?permanent=true -> 2""");
+    }
+
+    @Test
+    void theResolvedFormatDefinesReferencedTypes() {
+        register("inner", Cluster.record("Inner", A)).id();
+        String outer = Cluster.record("Outer", "{'name':'i','type':'Inner'}");
+        String references = "'references':[{'name':'Inner','subject':'inner','version':1}]";
+        int id = register("outer", outer, references).id();
+        String resolved = Cluster.json(outer.replace("'Inner'", Cluster.record("Inner", A)));
+
+        assertThat(send("GET /schemas/ids/" + id + "?format=resolved", "")
+                        .json()
+                        .path("schema")
+                        .asText())
+                .isEqualTo(resolved);
+        expect("GET /subjects/outer/versions/1/schema?format=resolved -> " + resolved);
+        expect("GET /subjects/outer/versions/1/schema?format=serialized -> " + outer);
+        assertThat(send("GET /schemas?subjectPrefix=outer&format=resolved", "")
+                        .json()
+                        .at("/0/schema")
+                        .asText())
+                .isEqualTo(Cluster.json(outer));
+    }
+
+    @Test
+    void protobufFieldOrderDoesNotMatterOnceNormalized() {
+        String proto = "'schemaType':'PROTOBUF'";
+        String text = "syntax = 'proto3'; message M { map<string, M> m = 3; oneof o { bool x = 4; } int32 a = 1; }";
+        String reordered =
+                "syntax = 'proto3'; message M { int32 a = 1; oneof o { bool x = 4; } map<string, .M> m = 3; }";
+        int id = register("order", text, proto).id();
+
+        assertThat(send("POST /subjects/order", Cluster.schema(reordered, proto))
+                        .code())
+                .isEqualTo(40403);
+        assertThat(send("POST /subjects/order/versions?normalize=true", Cluster.schema(reordered, proto))
+                        .id())
+                .isEqualTo(id);
+        expect("GET /subjects/order/versions -> [1]");
+    }
+
+    @Test
+    void aMessageAfterAMapKeepsItsIndexInTheText() {
+        String proto = "'schemaType':'PROTOBUF'";
+        String spelledOut = "syntax = 'proto3'; message M { repeated AEntry a = 1;"
+                + " message AEntry { option map_entry = true; string key = 1; bool value = 2; } message N {} }";
+        int id = register("entries", spelledOut, proto).id();
+
+        assertThat(send("GET /schemas/ids/" + id + "/schema", "").text())
+                .containsSubsequence("message AEntry", "message N");
+        assertThat(register("entries", "syntax = 'proto3'; message M { map<string, bool> a = 1; message N {} }", proto)
+                        .id())
+                .isEqualTo(id);
+    }
+
+    @Test
+    void oddRequestsGetTheAnswersOfOtherRegistries() {
+        expect("""
+                GET /exporters -> []
+                GET /schemas/ids/-1 -> 40403
+                GET /subjects/first/versions/4294967297 -> 42202
+                GET /subjects/first/versions/-2 -> 42202
+                POST /subjects/nobody {} -> 40401
+                POST /subjects/first/versions -> 422
+                POST /subjects/first/versions [] -> 400""");
+        assertThat(send("GET /schemas/ids/4294967297", "")
+                        .json()
+                        .path("message")
+                        .asText())
+                .isEqualTo("HTTP 404 Not Found");
+        assertThat(send("GET /subjects", "", "Accept", "text/csv")
+                        .json()
+                        .path("message")
+                        .asText())
+                .isEqualTo("HTTP 406 Not Acceptable");
+        byte[] wide = Cluster.json("{'alias':'é'}").getBytes(StandardCharsets.UTF_16);
+        assertThat(cluster.send(0, "PUT /config/wide", wide, "Content-Type", "application/json; charset=UTF-16")
+                        .text())
+                .isEqualTo(Cluster.json("{'alias':'é'}"));
+    }
+
+    @Test
+    void theReferenceListsTheRegistrysMetrics() throws IOException {
+        String page = Files.readString(Path.of("../docs/reference/metrics.md"));
+        assertThat(namesAndTypes("(?m)^\\| `(flotilla_registry_\\w+)` \\| (\\w+) ", page))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(
+                        namesAndTypes("(?m)^# TYPE (flotilla_registry_\\w+) (\\w+)", cluster.metrics(0)));
+    }
+
+    private static List<String> namesAndTypes(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(row -> row.group(1) + " " + row.group(2))
+                .toList();
     }
 }

@@ -3,17 +3,26 @@ package io.flotilla.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.tls.CertificateAuthority;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileSystem;
 import io.flotilla.testing.Await;
-import java.io.ByteArrayInputStream;
-import java.net.http.HttpClient;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -26,67 +35,86 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** A broker with TLS, SCRAM users and ACLs. */
+/** A broker with SCRAM users, tokens and ACLs. */
 class SecuredTest {
     private static Cluster.Reply as(Cluster cluster, String login, String request, String body) {
-        return cluster.send(
-                0,
-                request,
-                body,
-                "Authorization",
-                "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+        return cluster.send(0, request, body, "Authorization", basic(login));
     }
 
-    private static SSLContext trusting(String pem) throws Exception {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        store.setCertificateEntry(
-                "ca",
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(pem.getBytes(UTF_8))));
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
+    private static String basic(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+    }
+
+    private static String token(RSAKey key, String user) throws Exception {
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(key.getKeyID()).build(),
+                JWTClaimsSet.parse(Map.of(
+                        "sub",
+                        user,
+                        "iss",
+                        "issuer",
+                        "aud",
+                        "brokers",
+                        "exp",
+                        Instant.now().getEpochSecond() + 600)));
+        token.sign(new RSASSASigner(key));
+        return "Bearer " + token.serialize();
+    }
+
+    private static String auditLog(Cluster cluster) {
+        try (FileHandle file = cluster.disks[0].open(Path.of("/data/audit.jsonl"), FileSystem.Access.READ)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+            file.read(bytes, 0);
+            return new String(bytes.array(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test
-    void rightsFollowTheTopicsAclsAndALoginEndsWithItsPassword() throws Exception {
-        CertificateAuthority authority = CertificateAuthority.create("CN=test");
-        CertificateAuthority.Identity identity = authority.issue("CN=broker", List.of("127.0.0.1"), 1);
+    void rightsFollowTheTopicsAclsAndALoginEndsWithItsPassword(@TempDir Path directory) throws Exception {
+        RSAKey key = new RSAKeyGenerator(2048).keyID("k").generate();
+        Path keys = Files.writeString(directory.resolve("keys.json"), new JWKSet(key.toPublicJWK()).toString());
         try (Cluster cluster = new Cluster(1)) {
-            cluster.scheme = "https";
-            cluster.http = HttpClient.newBuilder()
-                    .sslContext(trusting(authority.pem()))
-                    .build();
             cluster.start(
                     0,
                     true,
                     Map.of(
                             "listeners",
-                            "PLAINTEXT://" + cluster.address(0) + ",SASL_SSL://127.0.0.1:0",
+                            "PLAINTEXT://" + cluster.address(0) + ",SASL_PLAINTEXT://127.0.0.1:0",
                             "advertised.listeners",
-                            "PLAINTEXT://" + cluster.address(0) + ",SASL_SSL://127.0.0.1:1",
+                            "PLAINTEXT://" + cluster.address(0) + ",SASL_PLAINTEXT://127.0.0.1:1",
                             "sasl.enabled.mechanisms",
-                            "SCRAM-SHA-512",
+                            "SCRAM-SHA-512,OAUTHBEARER",
                             "sasl.scram.initial.users",
                             "root=root-secret,ann=ann-secret",
-                            "ssl.keystore.key",
-                            identity.keyPem(),
-                            "ssl.keystore.certificate.chain",
-                            identity.chainPem(),
+                            "sasl.oauthbearer.jwks.endpoint.url",
+                            keys.toUri().toString(),
+                            "sasl.oauthbearer.expected.issuer",
+                            "issuer",
+                            "sasl.oauthbearer.expected.audience",
+                            "brokers",
                             "authorizer.class.name",
                             "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                             "super.users",
                             "User:root;User:ANONYMOUS"));
             cluster.awaitReady();
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(0)))) {
-                admin.createAcls(List.of(write("orders", "127.0.0.1"), write("secret", "127.0.0.9")))
+                admin.createAcls(List.of(
+                                acl("blind", "*", AclOperation.DESCRIBE, AclPermissionType.DENY),
+                                write("blind", "*"),
+                                write("orders", "127.0.0.1"),
+                                write("secret", "127.0.0.9")))
                         .all()
                         .get();
                 checkRights(cluster);
+                checkNothingLeaks(cluster);
+                assertThat(cluster.send(0, "GET /subjects", "", "Authorization", token(key, "ann"))
+                                .text())
+                        .isEqualTo(Cluster.json("['orders-key','orders-value']"));
+                checkAuditLog(cluster);
                 admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
                                 "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096), "other-secret")))
                         .all()
@@ -99,9 +127,13 @@ class SecuredTest {
     }
 
     private static AclBinding write(String topic, String host) {
+        return acl(topic, host, AclOperation.WRITE, AclPermissionType.ALLOW);
+    }
+
+    private static AclBinding acl(String topic, String host, AclOperation operation, AclPermissionType permission) {
         return new AclBinding(
                 new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
-                new AccessControlEntry("User:ann", host, AclOperation.WRITE, AclPermissionType.ALLOW));
+                new AccessControlEntry("User:ann", host, operation, permission));
     }
 
     private static void checkRights(Cluster cluster) {
@@ -141,5 +173,64 @@ class SecuredTest {
                     .as(request)
                     .isEqualTo(40301);
         }
+    }
+
+    /** Ann may read {@code orders-key}, but not the schema that it refers to. */
+    private static void checkNothingLeaks(Cluster cluster) {
+        String root = "root:root-secret";
+        String hidden = Cluster.schema(Cluster.record("H", "{'name':'classified','type':'int'}"));
+        int id = as(cluster, root, "POST /subjects/hidden/versions", hidden).id();
+        as(cluster, root, "POST /subjects/blind/versions", hidden).id();
+        String guid = cluster.send(
+                        0,
+                        "GET /schemas/ids/" + id,
+                        "",
+                        "Authorization",
+                        basic(root),
+                        "Confluent-Accept-Unknown-Properties",
+                        "true")
+                .json()
+                .path("guid")
+                .asText();
+        String references = "'references':[{'name':'H','subject':'hidden','version':1}]";
+        as(
+                        cluster,
+                        root,
+                        "POST /subjects/orders-key/versions",
+                        Cluster.schema(Cluster.record("K", "{'name':'h','type':'H'}"), references))
+                .id();
+        as(cluster, root, "PUT /config/orders-key", Cluster.json("{'compatibility':'FULL'}"));
+        as(cluster, root, "PUT /config/orders", Cluster.json("{'alias':'hidden'}"));
+
+        String probe = Cluster.schema(Cluster.record("K", "{'name':'h','type':" + Cluster.record("H") + "}"));
+        assertThat(as(cluster, "ann:ann-secret", "GET /subjects/orders-key/versions/1", "")
+                        .code())
+                .isEqualTo(200);
+        for (String request : List.of(
+                "GET /schemas/ids/" + id + "/schema?subject=orders-key",
+                "GET /schemas/ids/" + id + "/versions",
+                "GET /schemas/guids/" + guid,
+                "GET /schemas/guids/" + guid + "/ids",
+                "GET /subjects/orders/versions/1",
+                "GET /subjects/orders-key/versions/1?format=resolved",
+                "POST /subjects/hidden",
+                "POST /subjects/blind/versions",
+                "POST /subjects/orders-key/versions",
+                "POST /compatibility/subjects/orders-key/versions/1?verbose=true")) {
+            Cluster.Reply reply = as(cluster, "ann:ann-secret", request, request.startsWith("GET") ? "" : probe);
+            assertThat(reply.code()).as(request + ": " + reply.text()).isEqualTo(40301);
+        }
+    }
+
+    private static void checkAuditLog(Cluster cluster) {
+        Await.until("the last denial", () -> auditLog(cluster)
+                .contains("\"DESCRIBE\",\"resourceType\":\"TOPIC\",\"resource\":\"blind\""));
+        assertThat(auditLog(cluster).lines())
+                .anySatisfy(
+                        line -> assertThat(line).contains("change", "User:ann", "orders-value", "register version 1"))
+                .anySatisfy(line -> assertThat(line).contains("change", "User:root", "set compatibility=FULL"))
+                .anySatisfy(line -> assertThat(line).contains("denied", "User:ann", "SchemaRegistry", "DELETE"))
+                .anySatisfy(line -> assertThat(line).contains("login_failed", "HTTP-BASIC", "root"))
+                .noneMatch(line -> line.contains("-secret"));
     }
 }

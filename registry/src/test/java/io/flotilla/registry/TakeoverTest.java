@@ -10,13 +10,19 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to a {@code _schemas} that an outside registry has written. */
+@Tag("full")
 class TakeoverTest {
     private static void produce(Cluster cluster, String key, String value) throws Exception {
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(
@@ -81,6 +87,33 @@ class TakeoverTest {
             Cluster.Reply reply = cluster.send(0, "GET /subjects", "");
             assertThat(reply.status()).isEqualTo(503);
             assertThat(reply.text()).contains("flotilla.version 4");
+        }
+    }
+
+    @Test
+    void aBrokerWithoutTheRegistryLeadsAndProtectsTheTopic() throws Exception {
+        try (Cluster cluster = new Cluster(2)) {
+            cluster.start(0, true, Map.of());
+            cluster.start(1, false, Map.of());
+            cluster.awaitReady();
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(0)))) {
+                NewTopic topic = new NewTopic("_schemas", Map.of(0, List.of(1)));
+                admin.createTopics(List.of(topic.configs(Map.of("cleanup.policy", "compact"))))
+                        .all()
+                        .get();
+                Await.until(
+                        "the format level",
+                        () -> cluster.send(0, "POST /subjects/s/versions", Cluster.schema("'int'"))
+                                        .status()
+                                == 200);
+
+                assertThatThrownBy(() -> produce(cluster, "{}", "{}")).hasMessageContaining("schema registry");
+                assertThatThrownBy(() -> admin.deleteRecords(
+                                        Map.of(new TopicPartition("_schemas", 0), RecordsToDelete.beforeOffset(1)))
+                                .all()
+                                .get())
+                        .hasCauseInstanceOf(InvalidTopicException.class);
+            }
         }
     }
 }

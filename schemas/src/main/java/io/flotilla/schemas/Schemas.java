@@ -22,7 +22,7 @@ public final class Schemas {
         return parse(source, limits, true);
     }
 
-    /** Parses a schema that is imported or already registered. It may have mistakes that other registries accept, such as invalid Avro defaults. */
+    /** Parses a schema that is imported or already registered. It may have mistakes that other registries accept, such as invalid Avro names. */
     public static Schema parseStored(SchemaSource source, SchemaLimits limits) throws InvalidSchemaException {
         return parse(source, limits, false);
     }

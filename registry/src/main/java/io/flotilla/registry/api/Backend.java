@@ -1,7 +1,6 @@
 package io.flotilla.registry.api;
 
 import io.flotilla.broker.component.BrokerCore;
-import io.flotilla.broker.env.FairWorkers;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.registry.log.Follower;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What the routes work with: the state, the writer, and the threads on which a request may compute. Thread-safe. */
 public final class Backend {
-    public static final int MAX_WAITING_TO_PARSE = 512;
 
     final BrokerCore core;
     final StoreThread thread;
@@ -34,7 +32,7 @@ public final class Backend {
     final Executor answers;
     private final Follower follower;
     private final Writer writer;
-    private final FairWorkers parsers;
+    private final ParserTurns parsers;
 
     /** Whether the broker knows the users, the ACLs and the topics. */
     private volatile boolean open;
@@ -47,7 +45,7 @@ public final class Backend {
             ParsedSchemas parsed,
             Capacity capacity,
             Executor answers,
-            FairWorkers parsers) {
+            Executor parsers) {
         this.core = core;
         this.thread = thread;
         this.follower = follower;
@@ -55,7 +53,7 @@ public final class Backend {
         this.parsed = parsed;
         this.capacity = capacity;
         this.answers = answers;
-        this.parsers = parsers;
+        this.parsers = new ParserTurns(parsers);
     }
 
     /** Starts to answer; call it once the broker has loaded the cluster metadata. */

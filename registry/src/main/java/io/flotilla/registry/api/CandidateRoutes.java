@@ -34,6 +34,8 @@ record CandidateRoutes(Backend backend, Formats formats) {
     private CompletableFuture<?> register(Call call, RegistryState state, long deadline) {
         Subject subject = Call.checked(call.subject(state));
         call.rights().require(Operation.WRITE, subject);
+        // An ACL can deny this in spite of WRITE, and responses quote earlier versions.
+        call.rights().requireRead(subject);
         JsonNode body = call.body();
         // Some clients send 0 or -1 for none.
         int id = given(body, "id", state.mode(subject) == Mode.IMPORT ? 0 : 1);
@@ -45,7 +47,7 @@ record CandidateRoutes(Backend backend, Formats formats) {
                 candidate(call, state, subject, body), id, given(body, "version", 1), backend.capacity);
         Version known = registration.known();
         if (known != null) {
-            return completedFuture(registered(call, state, known));
+            return completedFuture(registered(call, known));
         }
         return backend.register(call, subject, registration)
                 .thenComposeAsync(
@@ -55,7 +57,7 @@ record CandidateRoutes(Backend backend, Formats formats) {
                                         + "' changed each time that the schema was checked. Try again.");
                             }
                             CompletableFuture<?> answer = added.isPresent()
-                                    ? completedFuture(registered(call, state, added.get()))
+                                    ? completedFuture(registered(call, added.get()))
                                     : backend.run(call, true, (again, newer) -> register(again, newer, deadline));
                             return answer;
                         },
@@ -71,9 +73,9 @@ record CandidateRoutes(Backend backend, Formats formats) {
         return number < lowest ? Registration.UNSET : number;
     }
 
-    private Object registered(Call call, RegistryState state, Version version) {
+    private static Object registered(Call call, Version version) {
         return call.takesNewFields()
-                ? formats.version(call, state, version)
+                ? Formats.stored(call, version)
                 : Json.object().put("id", version.id());
     }
 

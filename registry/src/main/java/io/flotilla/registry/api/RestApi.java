@@ -13,9 +13,6 @@ import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryException.Code;
 import io.flotilla.registry.state.RegistryState;
 import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes a request through its login, its route and its endpoint, and turns the result or the refusal into a response. Thread-safe. */
 public final class RestApi {
-    /** The first is the default. A form on a web page can send none of them. */
-    private static final List<String> JSON_TYPES = List.of(
-            "application/vnd.schemaregistry.v1+json", "application/vnd.schemaregistry+json", "application/json");
 
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
@@ -59,12 +53,12 @@ public final class RestApi {
 
     /** Returns the response for a refusal by the HTTP server itself. */
     public static Response refusal(int status, String message) {
-        return error(status, status, message, JSON_TYPES.get(0));
+        return error(status, status, message, MediaTypes.DEFAULT);
     }
 
     /** Never blocks. */
     public CompletableFuture<Response> answer(Request request) {
-        String type = responseType(request.header("accept"));
+        String type = MediaTypes.ofResponse(request.header("accept"));
         long bytes = REQUEST_BYTES + (long) request.body().length();
         boolean fits = bytesInFlight.addAndGet(bytes) <= maxBytesInFlight;
         return completedFuture(request)
@@ -78,24 +72,19 @@ public final class RestApi {
                 })
                 .thenComposeAsync(principal -> dispatch(request, principal, type), backend.answers)
                 .thenApplyAsync(
-                        result -> success(result, Objects.requireNonNullElse(type, JSON_TYPES.get(0))), backend.answers)
-                .exceptionally(failure -> failure(failure, Objects.requireNonNullElse(type, JSON_TYPES.get(0))))
+                        result -> success(result, Objects.requireNonNullElse(type, MediaTypes.DEFAULT)),
+                        backend.answers)
+                .exceptionally(failure -> failure(failure, Objects.requireNonNullElse(type, MediaTypes.DEFAULT)))
                 .whenComplete((response, failure) -> bytesInFlight.addAndGet(-bytes));
     }
 
     private CompletableFuture<?> dispatch(Request request, Principal principal, @Nullable String responseType) {
         Routes.Match match = routes.find(request);
-        String bodyType = mediaType(request.header("content-type"));
-        if (!request.body().isEmpty()
-                && !bodyType.isEmpty()
-                && !JSON_TYPES.contains(bodyType)
-                && !bodyType.equals("application/octet-stream")) {
-            throw Code.UNSUPPORTED_MEDIA_TYPE.because(
-                    "HTTP 415 Unsupported Media Type; send Content-Type: " + JSON_TYPES.get(0));
+        if (!request.body().isEmpty() && !MediaTypes.isReadable(request.header("content-type"))) {
+            throw Code.UNSUPPORTED_MEDIA_TYPE.because("HTTP 415 Unsupported Media Type");
         }
         if (responseType == null) {
-            throw Code.NOT_ACCEPTABLE.because(
-                    "HTTP 406 Not Acceptable; the registry sends " + String.join(", ", JSON_TYPES));
+            throw Code.NOT_ACCEPTABLE.because("HTTP 406 Not Acceptable");
         }
         AuditEvent.Caller caller = new AuditEvent.Caller(principal, request.remoteHost(), null, "SchemaRegistry");
         Rights rights = new Rights(principal, backend.core.permissions(caller));
@@ -158,17 +147,5 @@ public final class RestApi {
     private static Response error(int status, int code, String message, String type) {
         return Response.of(
                 status, type, Json.bytes(Json.object().put("error_code", code).put("message", message)));
-    }
-
-    /** Returns null if the client accepts none of ours. */
-    private static @Nullable String responseType(String accept) {
-        List<String> accepted =
-                Arrays.stream(accept.split("[,;]", -1)).map(RestApi::mediaType).toList();
-        boolean any = accept.isBlank() || accepted.contains("*/*") || accepted.contains("application/*");
-        return JSON_TYPES.stream().filter(accepted::contains).findFirst().orElse(any ? JSON_TYPES.get(0) : null);
-    }
-
-    private static String mediaType(String header) {
-        return header.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** The routes under {@code /schemas}, which find schemas by id or GUID. */
 record SchemaRoutes(Formats formats) {
     void addTo(Routes routes) {
-        routes.get("/schemas", this::list);
+        routes.get("/schemas", SchemaRoutes::list);
         routes.get("/schemas/ids/{id}", this::byId);
         routes.get(
                 "/schemas/ids/{id}/schema",
@@ -36,13 +36,14 @@ record SchemaRoutes(Formats formats) {
                 .distinct());
     }
 
-    private Object list(Call call, RegistryState state) {
+    private static Object list(Call call, RegistryState state) {
         boolean deleted = call.flag("deleted");
         Stream<Version> versions = call.subjects(state, "")
                 .flatMap(subject -> call.flag("latestOnly")
                         ? Stream.ofNullable(state.latest(subject, deleted))
                         : state.versions(subject, deleted).stream());
-        return call.page(versions).map(version -> formats.version(call, state, version));
+        // No format: the stream is read on the threads that answer everyone.
+        return call.page(versions).map(version -> Formats.stored(call, version));
     }
 
     private Object byId(Call call, RegistryState state) {
@@ -68,8 +69,7 @@ record SchemaRoutes(Formats formats) {
 
     /** Returns the versions that have the path's id; first those of the parameter {@code subject}, and live ones before deleted ones. */
     private static List<Version> withId(Call call, RegistryState state) {
-        int id = Call.integer(call.variable("id"))
-                .orElseThrow(() -> Code.NO_ROUTE.because("HTTP 404 Not Found; an id is a number"));
+        int id = Call.integer(call.variable("id")).orElseThrow(() -> Code.NO_ROUTE.because("HTTP 404 Not Found"));
         Subject subject = state.resolveAlias(call.qualify(call.text("subject")));
         List<Version> versions = state.withId(contextOf(call, state, subject, id), id)
                 .sorted(Comparator.comparing(

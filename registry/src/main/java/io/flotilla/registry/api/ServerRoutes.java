@@ -26,6 +26,7 @@ final class ServerRoutes {
                 "GET /v1/metadata/id",
                 Routes.Needs.NOTHING,
                 (call, state) -> clusterIds(backend.core.image().clusterId()));
+        routes.query("GET /exporters", Routes.Needs.NOTHING, (call, state) -> List.of());
         routes.get("/contexts", ServerRoutes::contexts);
         routes.add("DELETE /contexts/{context}", Routes.Needs.STATE, (call, state) -> {
             Subject context = new Subject(Call.contextNamed(call.variable("context")), "");

@@ -34,6 +34,7 @@ public final class Candidate {
     private final Subject subject;
     private final ObjectNode config;
     private final boolean normalize;
+    private final Consumer<Subject> readable;
 
     /** As sent, with the references' versions resolved. */
     private final Content sent;
@@ -46,7 +47,7 @@ public final class Candidate {
     /**
      * Resolves the references.
      *
-     * @param readable throws unless the user may read a subject; gets every subject that is referred to
+     * @param readable throws unless the user may read a subject; gets every subject that is referred to, or that a reason may quote
      */
     public Candidate(
             ParsedSchemas parsed,
@@ -58,6 +59,7 @@ public final class Candidate {
         this.parsed = parsed;
         this.state = state;
         this.subject = subject;
+        this.readable = readable;
         this.config = state.config(subject);
         this.normalize = normalize || config.path("normalize").asBoolean();
         request.references()
@@ -107,7 +109,8 @@ public final class Candidate {
                 return version;
             }
         }
-        String print = ParsedSchemas.digest(printed(true));
+        String print = ParsedSchemas.digest(
+                normalize ? lenient().normalizedText() : lenient().text());
         return similar.stream()
                 .filter(version -> parsed.print(state, version, normalize).equals(print))
                 .findFirst()
@@ -143,6 +146,7 @@ public final class Candidate {
             List<String> problems =
                     level.check(candidate, List.of(new Compatibility.Version(old.number(), parsed.of(state, old))));
             if (!problems.isEmpty()) {
+                parsed.referenced(state, old).forEach(version -> readable.accept(version.subject()));
                 return problems;
             }
         }
@@ -157,7 +161,7 @@ public final class Candidate {
                 throw invalid(Sources.missing(target));
             }
         }
-        return merged.with(printed(false), ordered(sent.references()));
+        return merged.with(normalize ? strict().normalizedText() : strict().textToStore(), ordered(sent.references()));
     }
 
     /** The same with the user's own text, as an outside registry may have stored it. */
@@ -189,11 +193,6 @@ public final class Candidate {
 
     private List<Reference> ordered(List<Reference> references) {
         return normalize ? references.stream().distinct().sorted(BY_NAME).toList() : references;
-    }
-
-    private String printed(boolean lenient) {
-        Schema parsedSchema = lenient ? lenient() : strict();
-        return normalize ? parsedSchema.normalizedText() : parsedSchema.text();
     }
 
     private Schema strict() {

@@ -58,7 +58,9 @@ public final class Configs {
         }
         Modes.requireWritable(edit.state(), subject);
         edit.remove(new Key(Key.Type.CONFIG, subject));
-        return edit.state().config(subject);
+        ObjectNode old = edit.state().config(subject);
+        // Clients disagree on the field's name in this response.
+        return old.set("compatibility", old.get("compatibilityLevel"));
     }
 
     private static void requireShort(JsonNode value) {

@@ -42,7 +42,9 @@ public final class Deletions {
     /** Deletes one version, or {@link Lookups#LATEST}. Returns its number. */
     public static int version(Edit edit, Subject subject, int number, boolean permanent) {
         RegistryState state = edit.state();
-        Version version = Lookups.version(state, subject, number, permanent || number != Lookups.LATEST);
+        // "latest" means a soft-deleted version only if the subject has no other.
+        boolean withDeleted = number != Lookups.LATEST || (permanent && state.latest(subject, false) == null);
+        Version version = Lookups.version(state, subject, number, withDeleted);
         Modes.requireWritable(state, subject);
         String name = "Subject '" + subject + "' Version " + version.number();
         if (permanent && !version.deleted()) {
@@ -89,17 +91,9 @@ public final class Deletions {
     /** The id of a soft-deleted referrer still resolves, so its references must exist, though they may be soft-deleted too. */
     private static void requireUnreferenced(
             RegistryState state, Version version, boolean permanent, Predicate<Version> stays) {
-        List<Integer> ids = state.referrers(version.key())
-                .filter(stays)
-                .filter(referrer -> permanent || !referrer.deleted())
-                .map(Version::id)
-                .distinct()
-                .limit(10)
-                .toList();
-        if (!ids.isEmpty()) {
+        if (state.referrers(version.key()).filter(stays).anyMatch(referrer -> permanent || !referrer.deleted())) {
             throw Code.REFERENCED.because("One or more references exist to the schema {magic=1,keytype=SCHEMA,subject="
-                    + version.subject() + ",version=" + version.number() + "}. Delete the schemas with ids " + ids
-                    + (permanent ? " permanently" : "") + " first.");
+                    + version.subject() + ",version=" + version.number() + "}.");
         }
     }
 }

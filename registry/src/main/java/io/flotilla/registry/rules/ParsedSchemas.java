@@ -17,6 +17,7 @@ import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collection;
 
 /** Parses schemas with their references, and remembers the registered ones. Thread-safe; never call it on an event loop. */
 public final class ParsedSchemas {
@@ -58,12 +59,27 @@ public final class ParsedSchemas {
                         Schemas.parseStored(sources.of(version.subject().context(), version.content()), limits),
                         sources.chars());
             } catch (InvalidSchemaException e) {
-                throw Code.INVALID_SCHEMA.because("Version " + version.number() + " of subject '" + version.subject()
-                        + "' is invalid: " + e.getMessage());
+                throw invalid(version, e);
             }
             schemas.put(version.content(), parsed);
         }
         return parsed.schema();
+    }
+
+    /** Returns the versions that a registered one refers to, directly or not. */
+    public Collection<Version> referenced(RegistryState state, Version version) {
+        Sources sources = sources(state);
+        try {
+            sources.of(version.subject().context(), version.content());
+        } catch (InvalidSchemaException e) {
+            throw invalid(version, e);
+        }
+        return sources.referenced();
+    }
+
+    private static RegistryException invalid(Version version, InvalidSchemaException cause) {
+        return Code.INVALID_SCHEMA.because("Version " + version.number() + " of subject '" + version.subject()
+                + "' is invalid: " + cause.getMessage());
     }
 
     Sources sources(RegistryState state) {

@@ -1,6 +1,7 @@
 package io.flotilla.schemas.avro;
 
 import io.flotilla.schemas.model.Incompatibility;
+import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.text.JsonText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,7 +11,9 @@ import org.apache.avro.Schema;
 
 /**
  * Avro's rules of schema resolution, with the verdicts and error kinds of the library's checker. That checker lists a mistake once for every path to
- * it, so forty small records that each use the next one twice exhaust any heap.
+ * it, and has no limit. Each record that uses the previous one twice doubles its time and memory, so 24 records in 3 KB exhaust a heap of 512 MB.
+ *
+ * <p>Unlike the library, it does not count an invalid default as a default, because a reader fails on one.
  */
 final class AvroCompatibility {
     private static final int MAX_PROBLEMS = 100;
@@ -19,6 +22,7 @@ final class AvroCompatibility {
 
     private record Pair(String reader, String writer) {}
 
+    private final AvroEncoder defaults;
     private final List<Incompatibility> problems = new ArrayList<>();
     private final List<Object> path = new ArrayList<>();
     /** Named types that are compatible, provided that those still being compared are. {@link #assumedInOrder} has the same pairs. */
@@ -33,10 +37,12 @@ final class AvroCompatibility {
     private int steps;
     private boolean exhausted;
 
-    private AvroCompatibility() {}
+    private AvroCompatibility(SchemaLimits limits) {
+        this.defaults = AvroEncoder.forDefaults(limits);
+    }
 
-    static List<Incompatibility> problems(Schema reader, Schema writer) {
-        AvroCompatibility check = new AvroCompatibility();
+    static List<Incompatibility> problems(Schema reader, Schema writer, SchemaLimits limits) {
+        AvroCompatibility check = new AvroCompatibility(limits);
         check.reads(reader, writer);
         return check.exhausted
                 ? List.of(new Incompatibility(
@@ -197,11 +203,12 @@ final class AvroCompatibility {
                         field.name());
             } else if (sources.size() == 1) {
                 all &= readsAt("type", field.schema(), sources.get(0).schema());
-            } else if (!field.hasDefaultValue()) {
+            } else if (!field.hasDefaultValue() || !defaults.isValidDefault(field)) {
                 all = problem(
                         "READER_FIELD_MISSING_DEFAULT_VALUE",
-                        "The field '" + field.name()
-                                + "' of the reader's schema has no default value and is missing in the writer's schema",
+                        "The field '" + field.name() + "' of the reader's schema has "
+                                + (field.hasDefaultValue() ? "an invalid" : "no")
+                                + " default value and is missing in the writer's schema",
                         field.name());
             }
             path.remove(path.size() - 1);

@@ -37,15 +37,18 @@ final class AvroEncoder {
 
     private final Output out = new Output();
     private final byte[] scratch = new byte[10];
-    private final FieldPath path;
+    private final int maxDepth;
     private final int maxBytes;
     /** Trying a union's branches and filling in defaults can both take exponential time. */
     private long stepsLeft;
+
+    private FieldPath path;
     /** A default is written without logical types and without wrappers, and may have unknown fields. */
     private boolean inDefault;
 
     private AvroEncoder(int chars, SchemaLimits limits) {
-        this.path = new FieldPath(limits.maxDepth());
+        this.maxDepth = limits.maxDepth();
+        this.path = new FieldPath(maxDepth);
         this.maxBytes = limits.maxDecodedChars();
         this.stepsLeft = FREE_STEPS + (long) STEPS_PER_CHAR * chars;
     }
@@ -56,13 +59,19 @@ final class AvroEncoder {
         return encoder.out.toByteArray();
     }
 
-    /** An encoder for all {@link #checkDefault} calls of one schema, which share its limits. */
+    /** An encoder for all {@link #isValidDefault} calls of one comparison, which share its limits. */
     static AvroEncoder forDefaults(SchemaLimits limits) {
         return new AvroEncoder(0, limits);
     }
 
-    void checkDefault(Schema.Field field) throws InvalidDataException {
-        defaultOf(field);
+    boolean isValidDefault(Schema.Field field) {
+        try {
+            defaultOf(field);
+            return true;
+        } catch (InvalidDataException e) {
+            path = new FieldPath(maxDepth);
+            return false;
+        }
     }
 
     /** The index of the branch with this full name, else of the first with this short name; -1 if there is none. */

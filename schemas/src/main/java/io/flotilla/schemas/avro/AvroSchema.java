@@ -36,7 +36,7 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
     /**
      * Parses a source whose size and references the caller has checked.
      *
-     * @param strict whether to refuse invalid defaults and names
+     * @param strict whether to refuse invalid names
      */
     @SuppressWarnings("deprecation") // No other method prints referenced types by name.
     public static AvroSchema parse(SchemaSource source, SchemaLimits limits, boolean strict)
@@ -51,7 +51,7 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
             Schema root = parser.parse(source.text());
             Set<String> visited = new HashSet<>();
             referenced.forEach(type -> visited.add(type.getFullName()));
-            check(root, 0, visited, limits, strict ? AvroEncoder.forDefaults(limits) : null);
+            checkDepth(root, 0, visited, limits);
             return new AvroSchema(root, root.toString(referenced, false), limits);
         } catch (RuntimeException e) {
             // The library reports mistakes with several kinds of exception, NullPointerException among them.
@@ -78,42 +78,28 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
         }
     }
 
-    /** Checks the depth at which the types will be printed, and the defaults if there is an encoder for them. */
-    private static void check(
-            Schema type, int depth, Set<String> visited, SchemaLimits limits, @Nullable AvroEncoder defaults)
+    /** Checks the depth at which the types will be printed. */
+    private static void checkDepth(Schema type, int depth, Set<String> visited, SchemaLimits limits)
             throws InvalidSchemaException {
         if (depth > limits.maxDepth()) {
             throw tooDeep(limits);
         }
         switch (type.getType()) {
-            case ARRAY -> check(type.getElementType(), depth + 1, visited, limits, defaults);
-            case MAP -> check(type.getValueType(), depth + 1, visited, limits, defaults);
+            case ARRAY -> checkDepth(type.getElementType(), depth + 1, visited, limits);
+            case MAP -> checkDepth(type.getValueType(), depth + 1, visited, limits);
             case UNION -> {
                 for (Schema branch : type.getTypes()) {
-                    check(branch, depth + 1, visited, limits, defaults);
+                    checkDepth(branch, depth + 1, visited, limits);
                 }
             }
             case RECORD -> {
                 if (visited.add(type.getFullName())) {
                     for (Schema.Field field : type.getFields()) {
-                        check(field.schema(), depth + 1, visited, limits, defaults);
-                        if (defaults != null && field.hasDefaultValue()) {
-                            checkDefault(type, field, defaults);
-                        }
+                        checkDepth(field.schema(), depth + 1, visited, limits);
                     }
                 }
             }
             default -> {}
-        }
-    }
-
-    private static void checkDefault(Schema record, Schema.Field field, AvroEncoder defaults)
-            throws InvalidSchemaException {
-        try {
-            defaults.checkDefault(field);
-        } catch (InvalidDataException e) {
-            throw new InvalidSchemaException("Invalid default for field " + field.name() + " of " + record.getFullName()
-                    + ": " + e.getMessage());
         }
     }
 
@@ -137,6 +123,12 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
         return normalizedText;
     }
 
+    /** Returns the text with each referenced type defined where it is first used. */
+    public String resolved() throws InvalidSchemaException {
+        checkDepth(root, 0, new HashSet<>(), limits);
+        return root.toString();
+    }
+
     @Override
     public @Nullable String name() {
         return AvroCompatibility.isNamed(root) ? root.getFullName() : null;
@@ -144,7 +136,7 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
 
     @Override
     public List<Incompatibility> problemsReading(io.flotilla.schemas.model.Schema writer) {
-        return AvroCompatibility.problems(root, ((AvroSchema) writer).root);
+        return AvroCompatibility.problems(root, ((AvroSchema) writer).root, limits);
     }
 
     @Override

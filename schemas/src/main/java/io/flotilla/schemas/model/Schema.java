@@ -15,6 +15,11 @@ public interface Schema {
     /** The schema as printed after parsing. Two texts are the same schema if this and their references are equal. */
     String text();
 
+    /** What a registry gives to its clients. Parsing it gives the same {@link #text}. */
+    default String textToStore() {
+        return text();
+    }
+
     /** Like {@link #text}, and also sorted wherever order has no meaning. */
     String normalizedText();
 

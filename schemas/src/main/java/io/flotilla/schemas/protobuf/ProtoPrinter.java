@@ -35,18 +35,21 @@ final class ProtoPrinter {
 
     private final FileDescriptor file;
     private final boolean normalize;
+    private final boolean spellEntries;
     private final int maxChars;
     private final boolean proto3;
     private final Symbols symbols;
     private final OptionPrinter options;
+    private final Set<Descriptor> spelledOut = new HashSet<>();
     private final StringBuilder out = new StringBuilder();
     private String indent = "";
     /** Whether the next line starts a section, and so follows an empty line unless it is the first of its block. */
     private boolean gap;
 
-    private ProtoPrinter(FileDescriptor file, boolean normalize, int maxChars) {
+    private ProtoPrinter(FileDescriptor file, boolean normalize, boolean spellEntries, int maxChars) {
         this.file = file;
         this.normalize = normalize;
+        this.spellEntries = spellEntries;
         this.maxChars = maxChars;
         this.proto3 = file.toProto().getSyntax().equals("proto3");
         this.symbols = new Symbols(file);
@@ -54,11 +57,16 @@ final class ProtoPrinter {
     }
 
     static String print(FileDescriptor file, int maxChars) {
-        return new ProtoPrinter(file, false, maxChars).file();
+        return new ProtoPrinter(file, false, false, maxChars).file();
+    }
+
+    /** Declares a map's entry as a message wherever a nested message follows it, so that counting the text's messages gives the indexes. */
+    static String printWithEntries(FileDescriptor file, int maxChars) {
+        return new ProtoPrinter(file, false, true, maxChars).file();
     }
 
     static String printNormalized(FileDescriptor file) {
-        return new ProtoPrinter(file, true, Integer.MAX_VALUE).file();
+        return new ProtoPrinter(file, true, false, Integer.MAX_VALUE).file();
     }
 
     private String file() {
@@ -104,8 +112,11 @@ final class ProtoPrinter {
         reserved(NumberRanges.reserved(message.toProto()), message.toProto().getReservedNameList());
         optionLines(message.getOptions(), outer);
         gap = true;
+        if (spellEntries) {
+            spelledOut.addAll(upToLastMessage(message.getNestedTypes()));
+        }
         Set<Descriptor> inline = message.getFields().stream()
-                .filter(ProtoPrinter::declaresType)
+                .filter(this::declaresType)
                 .map(FieldDescriptor::getMessageType)
                 .collect(Collectors.toSet());
         Deque<Descriptor> nested = new ArrayDeque<>(message.getNestedTypes());
@@ -141,6 +152,14 @@ final class ProtoPrinter {
         extensions(message.getExtensions(), message.getFullName());
     }
 
+    private static List<Descriptor> upToLastMessage(List<Descriptor> nested) {
+        int end = nested.size();
+        while (end > 0 && nested.get(end - 1).getOptions().getMapEntry()) {
+            end--;
+        }
+        return nested.subList(0, end);
+    }
+
     /** A map or group takes the next index among the nested messages, so those with a lower index must be printed first. */
     private void messagesBefore(FieldDescriptor field, Deque<Descriptor> nested, Set<Descriptor> inline) {
         if (declaresType(field)) {
@@ -150,13 +169,14 @@ final class ProtoPrinter {
         }
     }
 
-    private static boolean declaresType(FieldDescriptor field) {
+    private boolean declaresType(FieldDescriptor field) {
         return field.getType() == FieldDescriptor.Type.GROUP || isMap(field);
     }
 
     /** Whether {@code map<K, V>} would declare exactly this field's entry type. Java clients spell that type out. */
-    private static boolean isMap(FieldDescriptor field) {
+    private boolean isMap(FieldDescriptor field) {
         return field.isMapField()
+                && !spelledOut.contains(field.getMessageType())
                 && !field.isExtension()
                 && field.getContainingType().equals(field.getMessageType().getContainingType())
                 && field.getMessageType().getName().equals(Names.mapEntry(field.getName()));

@@ -32,13 +32,15 @@ public final class ProtobufSchema implements Schema {
     private final FileDescriptor file;
     private final SchemaLimits limits;
     private final String text;
+    private final String textToStore;
     private final TypeRegistry types;
     private final JsonMapping json;
 
-    private ProtobufSchema(FileDescriptor file, SchemaLimits limits) {
+    private ProtobufSchema(FileDescriptor file, boolean sentEntries, SchemaLimits limits) {
         this.file = file;
         this.limits = limits;
         this.text = ProtoPrinter.print(file, limits.maxTextChars());
+        this.textToStore = sentEntries ? ProtoPrinter.printWithEntries(file, limits.maxTextChars()) : text;
         this.types = TypeRegistry.newBuilder().add(file.getMessageTypes()).build();
         this.json = new JsonMapping(types, limits);
     }
@@ -55,7 +57,10 @@ public final class ProtobufSchema implements Schema {
             Linker linker = new Linker(source.references(), limits);
             FileDescriptor sent = linker.link(FILE_NAME, source.text(), strict);
             String printed = ProtoPrinter.print(sent, limits.maxTextChars());
-            return new ProtobufSchema(printed.equals(source.text()) ? sent : reparse(linker, printed), limits);
+            boolean sentEntries =
+                    Linker.isDescriptor(source.text()) || source.text().contains("map_entry");
+            return new ProtobufSchema(
+                    printed.equals(source.text()) ? sent : reparse(linker, printed), sentEntries, limits);
         } catch (Mistake e) {
             throw new InvalidSchemaException(Mistake.reason(e));
         }
@@ -87,6 +92,12 @@ public final class ProtobufSchema implements Schema {
     @Override
     public String text() {
         return text;
+    }
+
+    /** A sender that declares map entries counts them in its message indexes, so readers of the text must find them too. */
+    @Override
+    public String textToStore() {
+        return textToStore;
     }
 
     @Override

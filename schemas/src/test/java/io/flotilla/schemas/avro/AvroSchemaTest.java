@@ -77,13 +77,16 @@ class AvroSchemaTest {
     }
 
     @Test
-    void onlyStoredSchemasMayHaveInvalidDefaults() throws Exception {
+    void anInvalidDefaultParsesButCountsAsNone() throws Exception {
         for (String field :
                 List.of("{'name':'f','type':'string','default':null}", "{'name':'f','type':'R','default':{}}")) {
-            assertThatThrownBy(() -> parse(record("R", field))).hasMessageContaining("Invalid default for field f");
-            assertThat(Schemas.parseStored(source(record("R", field)), SchemaLimits.DEFAULT)
-                            .name())
-                    .isEqualTo("R");
+            Schema schema = parse(record("R", field + ",{'name':'g','type':'int','default':1}"));
+            assertThat(schema.problemsReading(parse(record("R", field)))).isEmpty();
+            assertThat(schema.problemsReading(parse(record("R", ""))))
+                    .singleElement()
+                    .extracting(Incompatibility::description)
+                    .asString()
+                    .contains("'f'", "an invalid default");
         }
     }
 
@@ -139,7 +142,7 @@ class AvroSchemaTest {
 
     @Test
     void sharedAndChainedTypesTakeBoundedWork() throws Exception {
-        assertThat(parse(doubling("int")).problemsReading(parse(doubling("string"))))
+        assertThat(parse(doubling("int", 60)).problemsReading(parse(doubling("string", 60))))
                 .isNotEmpty();
         List<String> chain = new ArrayList<>();
         for (int i = 0; i < 5000; i++) {
@@ -150,9 +153,26 @@ class AvroSchemaTest {
                 .hasMessageContaining("depth limit");
     }
 
-    private static String doubling(String leaf) {
+    /** Once this fails, the library's checker may replace ours. */
+    @Test
+    void theLibrarysCheckerDoublesItsWorkWithEachSharedRecord() throws Exception {
+        for (int records : List.of(8, 12)) {
+            Schema reader = parse(doubling("int", records));
+            Schema writer = parse(doubling("string", records));
+            assertThat(SchemaCompatibility.checkReaderWriterCompatibility(
+                                    new org.apache.avro.Schema.Parser().parse(reader.text()),
+                                    new org.apache.avro.Schema.Parser().parse(writer.text()))
+                            .getResult()
+                            .getIncompatibilities()
+                            .size())
+                    .isGreaterThan(1 << records);
+            assertThat(reader.problemsReading(writer)).hasSize(2);
+        }
+    }
+
+    private static String doubling(String leaf, int records) {
         List<String> fields = new ArrayList<>();
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < records; i++) {
             String inner = i == 0 ? leaf : "R" + (i - 1);
             fields.add("{'name':'f" + i + "','type':"
                     + record("R" + i, "{'name':'a','type':'" + inner + "'},{'name':'b','type':'" + inner + "'}") + "}");

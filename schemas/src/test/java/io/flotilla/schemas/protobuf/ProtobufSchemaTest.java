@@ -130,6 +130,18 @@ class ProtobufSchemaTest {
     }
 
     @Test
+    void mapEntriesThatASenderCountedBeforeAMessageStayInTheStoredText() throws Exception {
+        ProtobufSchema written =
+                parse(PROTO3 + "message M { map<string, N> a = 1; message N {} map<int32, int32> z = 2; }");
+        String stored = parse(written.serialized()).textToStore();
+
+        assertThat(written.textToStore()).isEqualTo(written.text()).doesNotContain("AEntry");
+        assertThat(stored).containsSubsequence("message AEntry {", "message N {}", "map<int32, int32> z");
+        assertThat(parse(stored).textToStore()).isEqualTo(stored);
+        assertThat(parse(stored).text()).isEqualTo(written.text());
+    }
+
+    @Test
     void aMapThatJavaClientsSpellOutIsAMap() throws Exception {
         String spelledOut =
                 "message M { repeated .M.TagsEntry tags = 1; message TagsEntry { option map_entry = true; string key = 1; int32 value = 2; } }";

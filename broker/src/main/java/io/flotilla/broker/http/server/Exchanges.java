@@ -115,7 +115,7 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
                 message.method().name(),
                 message.uri(),
                 headers,
-                message.content().toString(StandardCharsets.UTF_8),
+                message.content().toString(HttpUtil.getCharset(message, StandardCharsets.UTF_8)),
                 address,
                 certificate());
     }
