@@ -120,8 +120,28 @@ public final class ProtobufSchema implements Schema {
         return ProtobufCompatibility.problems(file, other.file);
     }
 
+    /** Also decodes a first message without indexes, as KafkaJS's client writes it. {@link #validate} refuses that: most readers fail on it. */
     @Override
     public String decode(ByteBuffer payload) throws InvalidDataException {
+        try {
+            MessageIndexes.read(CodedInputStream.newInstance(payload.duplicate()), file);
+        } catch (InvalidDataException noIndexes) {
+            if (!payload.hasRemaining()) {
+                throw noIndexes;
+            }
+            try {
+                return decodeIndexed(ByteBuffer.allocate(1 + payload.remaining())
+                        .put((byte) 0)
+                        .put(payload.duplicate())
+                        .flip());
+            } catch (InvalidDataException e) {
+                throw noIndexes;
+            }
+        }
+        return decodeIndexed(payload);
+    }
+
+    private String decodeIndexed(ByteBuffer payload) throws InvalidDataException {
         if (check(payload) > limits.maxDecodedChars()) {
             throw new InvalidDataException(
                     "the payload has too many values to decode within " + limits.maxDecodedChars() + " characters");

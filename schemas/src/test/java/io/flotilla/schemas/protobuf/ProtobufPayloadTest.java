@@ -94,6 +94,14 @@ class ProtobufPayloadTest {
     }
 
     @Test
+    void aMessageWithoutIndexesIsDecodedButNotValid() throws Exception {
+        ProtobufSchema schema = parse(PROTO3 + "message M { string s = 1; }");
+
+        assertThat(schema.decode(hex("0a0161"))).isEqualTo("{\"s\":\"a\"}");
+        assertThatThrownBy(() -> schema.validate(hex("0a0161"))).hasMessageContaining("message index");
+    }
+
+    @Test
     void checksRequiredFieldsAlsoInGroups() throws Exception {
         ProtobufSchema legacy = parse(Protos.text("legacy.proto"), base());
         String json = "{\"id\":1,\"packed\":[1,2],\"part\":[{\"name\":\"a\"}]}";

@@ -1,0 +1,63 @@
+package io.flotilla.itests.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+
+/** The REST API of one broker's schema registry, on loopback. It never retries. */
+record RegistryAt(int port) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    record Reply(int status, JsonNode body) {
+        JsonNode orFail() {
+            assertThat(status).as("%s", body).isEqualTo(200);
+            return body;
+        }
+    }
+
+    /** The value of {@code schema.registry.listener}. */
+    String address() {
+        return "127.0.0.1:" + port;
+    }
+
+    Reply send(String method, String path, Map<String, String> body) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address() + path))
+                .timeout(Await.SOON)
+                .header("Content-Type", "application/json")
+                .method(
+                        method,
+                        HttpRequest.BodyPublishers.ofString(body.isEmpty() ? "" : JSON.writeValueAsString(body)))
+                .build();
+        HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+        return new Reply(response.statusCode(), JSON.readTree(response.body()));
+    }
+
+    Reply get(String path) throws IOException, InterruptedException {
+        return send("GET", path, Map.of());
+    }
+
+    /** Registers the {@link #schema} of this name. */
+    Reply register(String subject, String name) throws IOException, InterruptedException {
+        return send("POST", "/subjects/" + subject + "/versions", Map.of("schema", schema(name)));
+    }
+
+    /** Deletes softly, then permanently. */
+    Reply delete(String subject) throws IOException, InterruptedException {
+        send("DELETE", "/subjects/" + subject, Map.of());
+        return send("DELETE", "/subjects/" + subject + "?permanent=true", Map.of());
+    }
+
+    /** An Avro record without fields, as the registry prints it. */
+    static String schema(String name) {
+        return "{\"type\":\"record\",\"name\":\"" + name + "\",\"fields\":[]}";
+    }
+}
