@@ -73,6 +73,9 @@ public final class SimCommand implements ExtraCommand {
                     "Simulated minutes during which faults happen; may be a fraction (default: ${DEFAULT-VALUE}).")
     private double minutes = 0.2;
 
+    @Option(names = "--mirror", description = "Run two clusters, of which one mirrors the other and takes over.")
+    private boolean mirror;
+
     @Option(names = "--trace", description = "Show what happened, even if the seed passes.")
     private boolean trace;
 
@@ -138,7 +141,7 @@ public final class SimCommand implements ExtraCommand {
                     spec.commandLine(), "--minutes " + minutes + ": must be above 0, at most 1440");
         }
         int seconds = (int) Math.max(1, Math.round(minutes * 60));
-        return new SimOptions(seed, brokers, faults(), seconds, false);
+        return new SimOptions(seed, brokers, faults(), seconds, false, mirror);
     }
 
     private Set<Fault> faults() {

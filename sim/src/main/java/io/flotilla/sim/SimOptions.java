@@ -12,10 +12,15 @@ import java.util.stream.Collectors;
  * @param faults kinds of faults that may happen; each seed draws some of them and how often they come
  * @param seconds virtual time during which faults happen
  * @param readable whether to keep a trace in words
+ * @param mirrors whether a second cluster mirrors the first
  */
-record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable) {
+record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable, boolean mirrors) {
+    SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable) {
+        this(seed, brokers, faults, seconds, readable, false);
+    }
+
     SimOptions withSeed(long other) {
-        return new SimOptions(other, brokers, faults, seconds, readable);
+        return new SimOptions(other, brokers, faults, seconds, readable, mirrors);
     }
 
     /** What plays this again, with its trace. */
@@ -28,7 +33,8 @@ record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolea
                                 : faults.stream().map(Fault::option).collect(Collectors.joining(",")));
         return String.format(
                 Locale.ROOT,
-                "bin/flotilla sim --seed %d --brokers %d --minutes %.4f%s --trace",
+                "bin/flotilla sim%s --seed %d --brokers %d --minutes %.4f%s --trace",
+                mirrors ? " --mirror" : "",
                 seed,
                 brokers,
                 seconds / 60.0,
@@ -36,6 +42,6 @@ record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolea
     }
 
     SimOptions withTrace() {
-        return new SimOptions(seed, brokers, faults, seconds, true);
+        return new SimOptions(seed, brokers, faults, seconds, true, mirrors);
     }
 }

@@ -42,9 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -75,8 +73,6 @@ final class Simulation {
 
     /** Epochs end at 32,766, so the first producer id of each transactional id lasts for a few transactions. */
     private static final int LATE_EPOCH = 32_760;
-
-    private static final long MOST_EVENTS = 20_000_000;
 
     private final SimOptions options;
     /** For how topics are to be. */
@@ -141,23 +137,11 @@ final class Simulation {
     }
 
     static SimResult run(SimOptions options, Variant variant) {
-        Simulation simulation = new Simulation(options, variant);
-        SimulationFailure failure = null;
-        BrokerLogs logs = options.readable() ? new BrokerLogs(simulation.world) : null;
-        try {
-            simulation.play();
-        } catch (RuntimeException e) {
-            failure = e instanceof SimulationFailure found
-                    ? found
-                    : new SimulationFailure("the simulator itself has failed: " + e, e);
-            if (options.readable()) {
-                simulation.cluster.describe().forEach(line -> simulation.trace.say(simulation.world.now(), line));
-            }
-        } finally {
-            if (logs != null) {
-                logs.close();
-            }
+        if (options.mirrors()) {
+            return MirrorSimulation.run(options, variant);
         }
+        Simulation simulation = new Simulation(options, variant);
+        SimulationFailure failure = attempt(simulation.world, simulation::play, List.of(simulation.cluster));
         return new SimResult(
                 options,
                 failure,
@@ -169,6 +153,27 @@ final class Simulation {
                 simulation.trace.notes());
     }
 
+    /** Returns the first thing found wrong, or null. A readable trace gets the brokers' logs, and after a failure their state. */
+    static SimulationFailure attempt(SimWorld world, Runnable play, List<SimCluster> clusters) {
+        BrokerLogs logs = world.trace().isReadable() ? new BrokerLogs(world) : null;
+        try {
+            play.run();
+            return null;
+        } catch (RuntimeException e) {
+            if (world.trace().isReadable()) {
+                clusters.forEach(cluster ->
+                        cluster.describe().forEach(line -> world.trace().say(world.now(), line)));
+            }
+            return e instanceof SimulationFailure found
+                    ? found
+                    : new SimulationFailure("the simulator itself has failed: " + e, e);
+        } finally {
+            if (logs != null) {
+                logs.close();
+            }
+        }
+    }
+
     private void play() {
         cluster.all().forEach(broker -> world.after(broker.id() * 30 * SimWorld.MILLIS, broker::start));
         createTopics();
@@ -177,8 +182,8 @@ final class Simulation {
         workloads.forEach(Workload::start);
         balance.start();
         faults.start();
-        runFor(options.seconds());
-        runUntil(faults::mayHeal, PATIENCE_SECONDS, () -> "an absence does not end");
+        world.runFor(options.seconds());
+        world.runUntil(faults::mayHeal, PATIENCE_SECONDS, () -> "an absence does not end");
         faults.heal();
         moves.conclude();
         balance.conclude();
@@ -188,14 +193,14 @@ final class Simulation {
         history.add(new Event.Healed());
         world.note("all faults are over");
         workloads.forEach(Workload::conclude);
-        runUntil(() -> unfinished() == null, clientSeconds(), this::unfinished);
+        world.runUntil(() -> unfinished() == null, clientSeconds(), this::unfinished);
         clients.forEach(client -> client.process().die());
-        runFor(1);
+        world.runFor(1);
         faults.losePowerEverywhere();
-        runUntil(() -> cluster.unfinished(oracle) == null, PATIENCE_SECONDS, () -> cluster.unfinished(oracle));
+        world.runUntil(() -> cluster.unfinished(oracle) == null, PATIENCE_SECONDS, () -> cluster.unfinished(oracle));
         FinalLogs logs = new FinalLogs(history, world, cluster, () -> cluster.unfinished(oracle) == null);
         logs.read();
-        runUntil(logs::isDone, PATIENCE_SECONDS, () -> "the logs are still being read");
+        world.runUntil(logs::isDone, PATIENCE_SECONDS, () -> "the logs are still being read");
         List<Violation> violations = Checker.check(history);
         if (!violations.isEmpty()) {
             throw new SimulationFailure(Violation.report(violations, 5), null);
@@ -207,17 +212,17 @@ final class Simulation {
 
     /** While one disk hangs, and nothing else is the matter, other brokers lead, and clients get everything done. */
     private void workWithoutADisk() {
-        runUntil(() -> moves.unfinished() == null, PATIENCE_SECONDS, moves::unfinished);
-        runUntil(() -> balance.unfinished() == null, PATIENCE_SECONDS, balance::unfinished);
-        runUntil(() -> cluster.ailing() == null, PATIENCE_SECONDS, cluster::ailing);
+        world.runUntil(() -> moves.unfinished() == null, PATIENCE_SECONDS, moves::unfinished);
+        world.runUntil(() -> balance.unfinished() == null, PATIENCE_SECONDS, balance::unfinished);
+        world.runUntil(() -> cluster.ailing() == null, PATIENCE_SECONDS, cluster::ailing);
         SimBroker broker = faults.lastToHang();
         Runnable end = faults.hangDisk(broker);
-        runUntil(
+        world.runUntil(
                 () -> cluster.ledBy(broker, WRITTEN).isEmpty(),
                 PATIENCE_SECONDS,
                 () -> "broker " + broker.id() + ", whose disk hangs, leads " + cluster.ledBy(broker, WRITTEN));
         workloads.forEach(Workload::conclude);
-        runUntil(() -> unfinishedByClients() == null, clientSeconds(), this::unfinishedByClients);
+        world.runUntil(() -> unfinishedByClients() == null, clientSeconds(), this::unfinishedByClients);
         end.run();
     }
 
@@ -235,7 +240,7 @@ final class Simulation {
         if (mix.flood()) {
             createTopic(FloodWorkload.TOPIC, FloodWorkload.REPLICAS, FloodWorkload.CONFIGS);
         }
-        runUntil(missingTopics::isEmpty, BOOT_SECONDS, () -> "the topics " + missingTopics + " cannot be made");
+        world.runUntil(missingTopics::isEmpty, BOOT_SECONDS, () -> "the topics " + missingTopics + " cannot be made");
     }
 
     private void createTopic(String topic, int replicas, List<CreateTopicsRequest.Config> configs) {
@@ -348,23 +353,5 @@ final class Simulation {
         return history.entries().stream()
                 .filter(entry -> wanted.test(entry.event()))
                 .count();
-    }
-
-    private void runFor(int seconds) {
-        long end = world.now() + seconds * SimWorld.SECOND;
-        runUntil(() -> world.now() >= end, seconds + 1, () -> "time stands still");
-    }
-
-    /** @param what says why the goal is not reached */
-    private void runUntil(BooleanSupplier goal, int seconds, Supplier<String> what) {
-        long deadline = world.now() + seconds * SimWorld.SECOND;
-        for (long step = 0; step % 64 != 0 || !goal.getAsBoolean(); step++) {
-            if (!world.step() || world.now() > deadline || world.happened() > MOST_EVENTS) {
-                throw new SimulationFailure("after " + seconds + " s: " + what.get(), null);
-            }
-            if (world.failure() != null) {
-                throw world.failure();
-            }
-        }
     }
 }

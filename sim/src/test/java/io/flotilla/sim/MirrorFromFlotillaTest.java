@@ -6,31 +6,19 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
-import io.flotilla.wire.message.CreateTopicsRequest;
-import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Broker 4 is a cluster of its own. The standby mirrors it and takes over; then broker 4 mirrors the standby. */
 class MirrorFromFlotillaTest extends MirrorScenario {
-    private static final int OLD = 4;
-
     @BeforeEach
     void failOver() {
         cluster.start(3);
-        cluster.runUntil(cluster.add("4@10.0.0.4:9092")::isReady);
-        CreateTopicsRequest create = CreateTopicsRequest.builder()
-                .topics(List.of(CreateTopicsRequest.Topic.builder()
-                        .name("t")
-                        .numPartitions(1)
-                        .replicationFactor((short) 1)
-                        .configs(List.of(new CreateTopicsRequest.Config("retention.ms", "-1")))
-                        .build()))
-                .timeoutMs(5_000)
-                .build();
-        cluster.await(cluster.call(OLD, create, 7, CreateTopicsResponse.class, answer -> answer));
+        startOld();
+        create(OLD, "t");
         produce(leader(List.of(OLD)), idempotent(7, 0, "a"));
         alter(1, "old", CREATE);
         awaitCopied(1);
@@ -60,6 +48,24 @@ class MirrorFromFlotillaTest extends MirrorScenario {
     }
 
     @Test
+    @Tag("full")
+    void aLogWithTheSameEndButOtherRecordsIsNotAdopted() {
+        cluster.broker(OLD).kill();
+        cluster.broker(OLD).disk().lose("t-0");
+        cluster.broker(OLD).start();
+        cluster.runUntil(cluster.broker(OLD)::isReady);
+        forceRecovery(OLD);
+        produce(leader(List.of(OLD)), plain("x", "y"));
+
+        alter(OLD, "back", CREATE);
+        DescribeMirrorsResponse.Partition report = awaitReport(List.of(OLD), each -> each.state() == STOPPED);
+        assertThat(report.cause()).isEqualTo("diverged");
+        assertThat(report.problem()).contains("ends at offset 2", "lost and replaced");
+        assertThat(readCommitted(OLD)).containsExactly("0=x", "1=y");
+    }
+
+    @Test
+    @Tag("full")
     void aRecordThatRacesWithTheAdoptionIsKeptAndStopsTheCopy() {
         Replica metadata = cluster.broker(OLD).broker().replicas().metadata();
         long before = metadata.logEndOffset();

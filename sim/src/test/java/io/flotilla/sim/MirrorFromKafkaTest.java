@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a mirror makes of the logs and faults of a Kafka source. */
@@ -101,6 +102,7 @@ class MirrorFromKafkaTest extends MirrorScenario {
     }
 
     @Test
+    @Tag("full")
     void producersRetryInOrderWhileAPromotionWaits() {
         source.append(idempotent(7, 0, "mirrored"));
         mirrorUpTo(1);
@@ -122,6 +124,7 @@ class MirrorFromKafkaTest extends MirrorScenario {
     }
 
     @Test
+    @Tag("full")
     void theLogStartFollowsAnIdleSourceAndSkipsWhatItDeleted() {
         source.append(plain("a"));
         source.append(transactional(8, 0, "its marker is skipped"));
@@ -168,6 +171,7 @@ class MirrorFromKafkaTest extends MirrorScenario {
     }
 
     @Test
+    @Tag("full")
     void neitherAnotherClusterNorAnotherTopicAddsOrDeletesAnything() {
         source.append(plain("a"));
         mirrorUpTo(1);
@@ -190,6 +194,7 @@ class MirrorFromKafkaTest extends MirrorScenario {
     }
 
     @Test
+    @Tag("full")
     void aCompactedTopicStopsOnlyIfItLaggedAndOffsetsAreMissing() {
         source.settings.put("cleanup.policy", "compact");
         source.settings.put("delete.retention.ms", "3000");
@@ -210,6 +215,26 @@ class MirrorFromKafkaTest extends MirrorScenario {
     }
 
     @Test
+    @Tag("full")
+    void raisingTheRetentionSavesNoTombstoneThatIsAlreadyDue() {
+        source.settings.put("cleanup.policy", "compact");
+        source.settings.put("delete.retention.ms", "3000");
+        source.append(plain("a"));
+        mirrorUpTo(1);
+        source.error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        cluster.run(4_000);
+        source.end++;
+        source.append(plain("b"));
+        source.settings.put("delete.retention.ms", "3600000");
+        cluster.runUntil(() -> replica(leader(STANDBY)).config().deleteRetentionMs() == 3_600_000);
+        source.error = ErrorCode.NONE;
+        assertStopped("too-far-behind", "0=a");
+        assertThat(awaitState(STOPPED).problem())
+                .contains("for only 3000 ms", "delete.retention.ms", "delete the topic here");
+    }
+
+    @Test
+    @Tag("full")
     void aCorruptBatchIsNotCopied() {
         source.append(plain("a"));
         mirrorUpTo(1);

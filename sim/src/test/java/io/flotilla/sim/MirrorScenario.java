@@ -6,10 +6,14 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.BatchCursor;
@@ -24,12 +28,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Brokers 1 to 3 with links to a {@link ScriptedSource} and to broker 4, and what tests ask of their partition {@code t-0}. */
 abstract class MirrorScenario {
     static final List<Integer> STANDBY = List.of(1, 2, 3);
+    static final int OLD = 4;
     static final byte CREATE = 0;
+    static final byte UPDATE = 1;
     static final byte PAUSE = 2;
     static final byte RESUME = 3;
     static final byte PROMOTE = 5;
@@ -40,10 +47,19 @@ abstract class MirrorScenario {
     static final byte STOPPED = 4;
     static final byte PROMOTED = 5;
 
-    final CalmCluster cluster = new CalmCluster(Map.of(
-            "mirror.link.kafka.bootstrap.servers", ScriptedSource.HOST + ":9092",
-            "mirror.link.old.bootstrap.servers", "10.0.0.4:9092",
-            "mirror.link.back.bootstrap.servers", "10.0.0.1:9092,10.0.0.2:9092"));
+    final CalmCluster cluster;
+
+    MirrorScenario() {
+        this(Map.of());
+    }
+
+    MirrorScenario(Map<String, String> overrides) {
+        Map<String, String> properties = new TreeMap<>(overrides);
+        properties.put("mirror.link.kafka.bootstrap.servers", ScriptedSource.HOST + ":9092");
+        properties.put("mirror.link.old.bootstrap.servers", "10.0.0.4:9092");
+        properties.put("mirror.link.back.bootstrap.servers", "10.0.0.1:9092,10.0.0.2:9092");
+        cluster = new CalmCluster(properties);
+    }
 
     static RecordBatchBuilder batch() {
         return new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT);
@@ -75,22 +91,63 @@ abstract class MirrorScenario {
     }
 
     void alter(int broker, String link, byte action) {
-        AlterMirrorRequest request = AlterMirrorRequest.builder()
-                .link(link)
-                .action(action)
-                .topics(action == CREATE ? "t" : null)
-                .build();
+        alter(
+                broker,
+                AlterMirrorRequest.builder()
+                        .link(link)
+                        .action(action)
+                        .topics(action == CREATE ? "t" : null)
+                        .build());
+    }
+
+    void alter(int broker, AlterMirrorRequest request) {
         AlterMirrorResponse response =
                 cluster.await(cluster.call(broker, request, 0, AlterMirrorResponse.class, answer -> answer));
         assertThat(response.errorCode()).as(response.errorMessage()).isZero();
     }
 
+    /** Starts broker 4 as a cluster of its own. */
+    void startOld() {
+        cluster.runUntil(cluster.add("4@10.0.0.4:9092")::isReady);
+    }
+
+    /** Creates a topic with one partition and one replica. */
+    void create(int broker, String topic) {
+        CreateTopicsRequest create = CreateTopicsRequest.builder()
+                .topics(List.of(CreateTopicsRequest.Topic.builder()
+                        .name(topic)
+                        .numPartitions(1)
+                        .replicationFactor((short) 1)
+                        .configs(List.of(new CreateTopicsRequest.Config("retention.ms", "-1")))
+                        .build()))
+                .timeoutMs(5_000)
+                .build();
+        cluster.await(cluster.call(broker, create, 7, CreateTopicsResponse.class, answer -> answer));
+    }
+
+    /** Makes a broker's replica, open or not, the only voter. */
+    void forceRecovery(int broker) {
+        Replica replica = replica(broker);
+        ForceReplicaRequest force = new ForceReplicaRequest(
+                cluster.image(broker).topic("t").id(),
+                0,
+                replica == null ? -1 : replica.term(),
+                replica == null ? 0 : replica.log().lastIndex());
+        assertThat(cluster.await(cluster.call(broker, force, 0, ForceReplicaResponse.class, answer -> answer))
+                        .errorMessage())
+                .isNull();
+    }
+
     /** Null unless the broker runs and has the partition. */
     Replica replica(int broker) {
+        return replica(broker, "t-0");
+    }
+
+    Replica replica(int broker, String name) {
         return !cluster.broker(broker).isRunning()
                 ? null
                 : cluster.broker(broker).broker().replicas().all().stream()
-                        .filter(replica -> replica.name().equals("t-0"))
+                        .filter(replica -> replica.name().equals(name))
                         .findFirst()
                         .orElse(null);
     }
@@ -143,11 +200,15 @@ abstract class MirrorScenario {
     }
 
     ProduceResponse.Partition produce(int broker, ByteBuf batch) {
+        return produce(broker, "t", batch);
+    }
+
+    ProduceResponse.Partition produce(int broker, String topic, ByteBuf batch) {
         ProduceRequest request = ProduceRequest.builder()
                 .acks((short) -1)
                 .timeoutMs(5_000)
                 .topicData(List.of(ProduceRequest.Topic.builder()
-                        .name("t")
+                        .name(topic)
                         .partitionData(List.of(new ProduceRequest.Partition(0, batch)))
                         .build()))
                 .build();

@@ -59,6 +59,9 @@ final class ScriptedSource implements ConnectionHandler {
 
     ErrorCode error = ErrorCode.NONE;
 
+    /** Of every response. */
+    long delayMs;
+
     /** By the offset after each. */
     private final NavigableMap<Long, byte[]> batches = new TreeMap<>();
 
@@ -115,7 +118,7 @@ final class ScriptedSource implements ConnectionHandler {
         frame.release();
         Runnable answer = () -> connection.send(
                 FrameEncoder.response(connection.allocator(), answer(api, request), version, header.correlationId()));
-        connection.loop().schedule(answer, api == ApiKey.FETCH ? POLL_MS : 0);
+        connection.loop().schedule(answer, delayMs + (api == ApiKey.FETCH ? POLL_MS : 0));
     }
 
     private ApiMessage answer(ApiKey api, ApiMessage request) {
@@ -150,11 +153,7 @@ final class ScriptedSource implements ConnectionHandler {
                 FetchResponse.builder()
                         .responses(List.of(FetchResponse.Topic.builder()
                                 .topic("t")
-                                .partitions(List.of(fetch(((FetchRequest) request)
-                                        .topics()
-                                        .get(0)
-                                        .partitions()
-                                        .get(0))))
+                                .partitions(List.of(fetch((FetchRequest) request)))
                                 .build()))
                         .build();
             default -> throw new AssertionError("unexpected " + api);
@@ -203,7 +202,9 @@ final class ScriptedSource implements ConnectionHandler {
                 error.code(), 0, found == null ? epoch : found, next == null ? end : next.getValue());
     }
 
-    private FetchResponse.Partition fetch(FetchRequest.Partition asked) {
+    private FetchResponse.Partition fetch(FetchRequest request) {
+        FetchRequest.Partition asked = request.topics().get(0).partitions().get(0);
+        int maxBytes = Math.min(request.maxBytes(), asked.partitionMaxBytes());
         long offset = asked.fetchOffset();
         long highWatermark = Math.min(end, highWatermarkLimit);
         FetchResponse.Partition.Builder answer = FetchResponse.Partition.builder();
@@ -220,9 +221,13 @@ final class ScriptedSource implements ConnectionHandler {
             return answer.errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code()).build();
         }
         ByteBuf records = Unpooled.buffer();
-        batches.subMap(offset, false, Math.max(offset, highWatermark), true)
-                .values()
-                .forEach(records::writeBytes);
+        for (byte[] batch : batches.subMap(offset, false, Math.max(offset, highWatermark), true)
+                .values()) {
+            if (records.isReadable() && records.readableBytes() + batch.length > maxBytes) {
+                break;
+            }
+            records.writeBytes(batch);
+        }
         return answer.highWatermark(highWatermark)
                 .logStartOffset(start)
                 .records(records)

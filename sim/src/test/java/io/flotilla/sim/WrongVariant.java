@@ -53,6 +53,8 @@ enum WrongVariant {
     SEGMENTS_DROPPED_BEFORE_UPLOAD_COMMITS(WrongLog.SEGMENTS_DROPPED_BEFORE_UPLOAD_COMMITS),
     OBJECT_NAMES_WITHOUT_TERM(WrongLog.OBJECT_NAMES_WITHOUT_TERM),
     OBJECTS_DELETED_BEFORE_START_COMMITS(WrongLog.OBJECTS_DELETED_BEFORE_START_COMMITS),
+    PRODUCERS_KEPT_AT_PROMOTION(WrongServing.PRODUCERS_KEPT_AT_PROMOTION),
+    TRUNCATION_FOLLOWED(WrongServing.TRUNCATION_FOLLOWED),
     MARKER_COMPACTED_TOO_EARLY(WrongLog.MARKER_COMPACTED_TOO_EARLY);
 
     private static final Set<WrongVariant> SHOW_SOON = EnumSet.of(
@@ -76,6 +78,13 @@ enum WrongVariant {
     /** Whether a few hundred seeds catch it, so that the full suite can look for it. */
     boolean showsSoon() {
         return SHOW_SOON.contains(this);
+    }
+
+    /** The kind of seed that can catch it. */
+    SimOptions options(long seed) {
+        return this == PRODUCERS_KEPT_AT_PROMOTION || this == TRUNCATION_FOLLOWED
+                ? Seeds.mirrorOptions(seed)
+                : Seeds.options(seed);
     }
 
     WrongVariant(SafetyRules raft) {

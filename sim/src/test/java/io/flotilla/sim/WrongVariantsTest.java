@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -52,11 +53,20 @@ class WrongVariantsTest {
                 .hasMessageContaining(scenario.finding);
     }
 
+    /** A change in timing may need other seeds; {@code -Dflotilla.sim.variants=NAME} finds one. */
+    @ParameterizedTest
+    @CsvSource({"PRODUCERS_KEPT_AT_PROMOTION, 1, has acknowledged standby-writer", "TRUNCATION_FOLLOWED, 20, fragile-0"
+    })
+    void isCaughtWithTwoClusters(WrongVariant wrong, long seed, String finding) {
+        assertThat(Simulation.run(wrong.options(seed), wrong.variant).failure()).hasMessageContaining(finding);
+        assertThat(Simulation.run(wrong.options(seed)).failure()).isNull();
+    }
+
     @ParameterizedTest
     @MethodSource("variants")
     void isCaught(WrongVariant wrong) {
         SimResult caught = LongStream.rangeClosed(1, MOST_SEEDS)
-                .mapToObj(seed -> Simulation.run(Seeds.options(seed), wrong.variant))
+                .mapToObj(seed -> Simulation.run(wrong.options(seed), wrong.variant))
                 .filter(result -> !result.passed())
                 // What a right broker does not pass either has caught nothing.
                 .filter(result -> Simulation.run(result.options()).passed())

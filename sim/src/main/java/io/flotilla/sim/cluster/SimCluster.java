@@ -15,6 +15,7 @@ import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
+import io.flotilla.sim.world.Subnet;
 import io.flotilla.sim.world.Variant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,6 +36,7 @@ public final class SimCluster {
     /** Some machines have this one as well. */
     private static final String SECOND_DIRECTORY = "/data2";
 
+    private final Subnet subnet;
     private final boolean twoDirectories;
     private final int maxOpenSegments;
     private final boolean holdsLevels;
@@ -48,6 +51,7 @@ public final class SimCluster {
     private final MetadataOracle metadata;
     private final Metrics metrics = new Metrics();
     private boolean observed = true;
+    private Consumer<SimBroker> observer = broker -> {};
 
     /** Gives all brokers the properties in {@code overrides}. */
     public SimCluster(
@@ -59,6 +63,20 @@ public final class SimCluster {
             Variant variant,
             boolean tiered,
             Map<String, String> overrides) {
+        this(Subnet.PRIMARY, size, loops, world, network, oracle, variant, tiered, overrides);
+    }
+
+    public SimCluster(
+            Subnet subnet,
+            int size,
+            int loops,
+            SimWorld world,
+            SimNetwork network,
+            Oracle oracle,
+            Variant variant,
+            boolean tiered,
+            Map<String, String> overrides) {
+        this.subnet = subnet;
         objectStore = tiered ? new SimObjectStore(world) : null;
         tiers = tiered ? new TierOracle(world, objectStore) : null;
         RandomGenerator random = world.newRandom();
@@ -76,7 +94,7 @@ public final class SimCluster {
         for (int id = 1; id <= size; id++) {
             Map<String, String> properties = properties(id, size, prompt, leaseMs, redoBytes, twoDirectories);
             properties.putAll(overrides);
-            SimBroker broker = new SimBroker(id, world, network, metrics, loops, properties, variant);
+            SimBroker broker = new SimBroker(subnet, id, world, network, metrics, loops, properties, variant);
             // Half of the disks are quick; the slowest of the others take some ten milliseconds for a sync.
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
             broker.setObjectStore(objectStore);
@@ -88,6 +106,7 @@ public final class SimCluster {
                 if (tiered) {
                     tiers.look(broker);
                 }
+                observer.accept(broker);
             });
             brokers.add(broker);
         }
@@ -102,9 +121,9 @@ public final class SimCluster {
         properties.put(
                 "controller.quorum.voters",
                 IntStream.rangeClosed(1, size)
-                        .mapToObj(node -> node + "@" + SimBroker.host(node) + ":9092")
+                        .mapToObj(node -> node + "@" + subnet.host(node) + ":9092")
                         .collect(Collectors.joining(",")));
-        properties.put("listeners", "PLAINTEXT://" + SimBroker.host(id) + ":9092");
+        properties.put("listeners", "PLAINTEXT://" + subnet.host(id) + ":9092");
         properties.put("log.dirs", twoDirectories ? DIRECTORY + "," + SECOND_DIRECTORY : DIRECTORY);
         properties.put("default.replication.factor", "3");
         properties.put("auto.create.topics.enable", "false");
@@ -158,13 +177,18 @@ public final class SimCluster {
         return twoDirectories;
     }
 
-    /** Null in a cluster without tiered storage. */
+    /** Adds a check that runs after each event of a broker. */
+    public void observe(Consumer<SimBroker> check) {
+        observer = check;
+    }
+
     /** Switches off the oracles, for a scenario that gives up committed entries on purpose. */
     public void stopObserving() {
         observed = false;
         metadata.stop();
     }
 
+    /** Null in a cluster without tiered storage. */
     public SimObjectStore objectStore() {
         return objectStore;
     }
@@ -213,11 +237,11 @@ public final class SimCluster {
         List<String> lines = new ArrayList<>();
         for (SimBroker broker : brokers) {
             if (!broker.isRunning()) {
-                lines.add("broker " + broker.id() + " does not run");
+                lines.add(broker.name() + " does not run");
                 continue;
             }
             for (Replica replica : broker.broker().replicas().all()) {
-                lines.add("broker " + broker.id() + " " + replica.name() + (replica.isFailed() ? " STOPPED" : "") + ": "
+                lines.add(broker.name() + " " + replica.name() + (replica.isFailed() ? " STOPPED" : "") + ": "
                         + replica.group().core().status());
             }
         }

@@ -225,7 +225,7 @@ public final class FaultDriver {
 
     private void pause(SimBroker broker) {
         SimProcess process = broker.process();
-        world.note("broker " + broker.id() + " is halted");
+        world.note(broker.name() + " is halted");
         process.halt();
         long most = random.nextInt(4) == 0 ? 6_000 : 1_000;
         world.after((10 + random.nextLong(most)) * SimWorld.MILLIS, () -> resume(broker, process));
@@ -233,7 +233,7 @@ public final class FaultDriver {
 
     private void resume(SimBroker broker, SimProcess process) {
         if (process.isAlive() && process.isHalted()) {
-            world.note("broker " + broker.id() + " goes on");
+            world.note(broker.name() + " goes on");
             process.resume();
         }
     }
@@ -250,7 +250,8 @@ public final class FaultDriver {
                 boolean inside = (members >> from - 1 & 1) == 1;
                 boolean toInside = (members >> to - 1 & 1) == 1;
                 if (inside && !toInside || bothWays && !inside && toInside) {
-                    network.block(SimBroker.host(from), SimBroker.host(to));
+                    network.block(
+                            cluster.broker(from).host(), cluster.broker(to).host());
                 }
             }
         }
@@ -275,7 +276,7 @@ public final class FaultDriver {
     private void changeClock(SimBroker broker) {
         if (random.nextBoolean()) {
             long jump = random.nextLong(20_000) - 10_000;
-            world.note("the time of day of broker " + broker.id() + " jumps by " + jump + " ms");
+            world.note("the time of day of " + broker.name() + " jumps by " + jump + " ms");
             broker.process().jump(jump);
         } else {
             broker.process().setDrift((random.nextDouble() - 0.5) * 2 * mostDrift);
@@ -284,7 +285,7 @@ public final class FaultDriver {
 
     private void slowDown(SimBroker broker) {
         SimProcess process = broker.process();
-        world.note("the disk of broker " + broker.id() + " is slow");
+        world.note("the disk of " + broker.name() + " is slow");
         process.setDiskDelay((2 + random.nextLong(random.nextInt(5) == 0 ? 1_000 : 50)) * SimWorld.MILLIS);
         world.after((200 + random.nextLong(4_000)) * SimWorld.MILLIS, process::resetDiskDelay);
     }
@@ -303,13 +304,13 @@ public final class FaultDriver {
     public Runnable hangDisk(SimBroker broker) {
         SimProcess process = broker.process();
         boolean restart = random.nextInt(4) == 0 && (!cachesWrites || broker.id() == victim);
-        world.note("the disk of broker " + broker.id() + " hangs");
+        world.note("the disk of " + broker.name() + " hangs");
         process.hangDisk();
         return () -> {
             if (broker.process() == process && restart) {
                 losePower(broker);
             } else {
-                world.note("the disk of broker " + broker.id() + " goes on");
+                world.note("the disk of " + broker.name() + " goes on");
                 process.resumeDisk();
             }
         };
@@ -350,13 +351,13 @@ public final class FaultDriver {
     }
 
     private void fillDisk(SimBroker broker) {
-        world.note("the disk of broker " + broker.id() + " is full");
+        world.note("the disk of " + broker.name() + " is full");
         broker.disk().fill(random.nextLong(20_000));
         world.after((200 + random.nextLong(4_000)) * SimWorld.MILLIS, broker.disk()::makeRoom);
     }
 
     private void openNothing(SimBroker broker) {
-        world.note("broker " + broker.id() + " can open no more files");
+        world.note(broker.name() + " can open no more files");
         broker.disk().openFiles(false);
         world.after((200 + random.nextLong(4_000)) * SimWorld.MILLIS, () -> broker.disk()
                 .openFiles(true));
@@ -364,7 +365,7 @@ public final class FaultDriver {
 
     private void replace(SimBroker broker) {
         broker.losePower();
-        world.note("broker " + broker.id() + " gets " + broker.disk().replace());
+        world.note(broker.name() + " gets " + broker.disk().replace());
         startLater(broker);
     }
 

@@ -77,10 +77,10 @@ public final class MetadataOracle {
     }
 
     private void check(int observer, TopicInfo topic, int partition, PartitionView view, Map<Claim, Doubt> before) {
-        if (!view.hasLeader()) {
+        PartitionId id = new PartitionId(topic.id(), partition);
+        if (!view.hasLeader() || oracle.isExempt(id)) {
             return;
         }
-        PartitionId id = new PartitionId(topic.id(), partition);
         if (!oracle.hasLed(id, view.leader(), view.leaderEpoch())) {
             fail(observer, topic, partition, view, "that broker never led in that epoch");
         }

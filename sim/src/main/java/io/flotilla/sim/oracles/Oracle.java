@@ -65,6 +65,7 @@ public final class Oracle {
         long highWatermark;
         long logStart;
         long lastElection;
+        boolean exempt;
 
         /** A replica knows an index to be committed; those before it are, too. */
         void append(long index, int term, int inTerm) {
@@ -183,6 +184,9 @@ public final class Oracle {
     }
 
     private void look(SimBroker machine, Replica replica, Seen before) {
+        if (before.truth.exempt) {
+            return;
+        }
         if (replica.isFailed() && machine.hasGoodDisk() && !hasUnreadableEnd(machine, replica)) {
             world.fail(where(machine, replica) + " has stopped: " + replica.failure(), null);
         }
@@ -253,7 +257,7 @@ public final class Oracle {
     }
 
     private static String where(SimBroker machine, Replica replica) {
-        return replica.name() + " on broker " + machine.id();
+        return replica.name() + " on " + machine.name();
     }
 
     private void committed(SimBroker machine, Replica replica, Seen before) {
@@ -401,7 +405,17 @@ public final class Oracle {
 
     long committed(PartitionId partition) {
         Truth truth = truths.get(partition);
-        return truth == null ? 0 : truth.committed;
+        return truth == null || truth.exempt ? 0 : truth.committed;
+    }
+
+    /** Stops checking a partition that is about to give up committed entries on purpose. */
+    public void exempt(PartitionId partition) {
+        truths.computeIfAbsent(partition, id -> new Truth()).exempt = true;
+    }
+
+    boolean isExempt(PartitionId partition) {
+        Truth truth = truths.get(partition);
+        return truth != null && truth.exempt;
     }
 
     /** Whether a broker has led a partition in a term. */

@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Filters the batches of one fetch response as Kafka's consumer does: an aborted range lasts until its producer's abort marker. */
 @NullMarked
-final class CommittedBatches {
+public final class CommittedBatches {
     private final PriorityQueue<AbortedTransaction> ahead =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     private final Set<Long> aborting = new HashSet<>();
 
-    CommittedBatches(@Nullable List<AbortedTransaction> aborted) {
+    public CommittedBatches(@Nullable List<AbortedTransaction> aborted) {
         if (aborted != null) {
             ahead.addAll(aborted);
         }
     }
 
     /** Takes the response's next batch, and returns whether the application gets its records. */
-    boolean delivers(RecordBatch batch) {
+    public boolean delivers(RecordBatch batch) {
         while (!ahead.isEmpty() && ahead.element().firstOffset() <= batch.lastOffset()) {
             aborting.add(ahead.remove().producerId());
         }

@@ -82,7 +82,7 @@ public final class KeyedRecords {
     }
 
     /** What the checker tells a record by, of whatever topic of the clients'. */
-    static String id(Record record) {
+    public static String id(Record record) {
         for (RecordHeader header : record.headers()) {
             if (header.key().equals(ID)) {
                 return header.value().toString(StandardCharsets.UTF_8);

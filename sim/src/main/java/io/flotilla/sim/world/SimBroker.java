@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 
 /** A machine with a disk, and the broker that runs on it, most of the time. */
 public final class SimBroker {
+    private final Subnet subnet;
     private final int id;
     private final SimWorld world;
     private final SimNetwork network;
@@ -44,6 +45,19 @@ public final class SimBroker {
             int loops,
             Map<String, String> properties,
             Variant variant) {
+        this(Subnet.PRIMARY, id, world, network, metrics, loops, properties, variant);
+    }
+
+    public SimBroker(
+            Subnet subnet,
+            int id,
+            SimWorld world,
+            SimNetwork network,
+            Metrics metrics,
+            int loops,
+            Map<String, String> properties,
+            Variant variant) {
+        this.subnet = subnet;
         this.id = id;
         this.world = world;
         this.network = network;
@@ -59,11 +73,15 @@ public final class SimBroker {
     }
 
     public static String host(int id) {
-        return "10.0.0." + id;
+        return Subnet.PRIMARY.host(id);
     }
 
     public String host() {
-        return host(id);
+        return subnet.host(id);
+    }
+
+    public String name() {
+        return subnet.brokerName(id);
     }
 
     public Metrics metrics() {
@@ -147,11 +165,11 @@ public final class SimBroker {
         if (process != null) {
             return;
         }
-        SimProcess started = new SimProcess("broker " + id, world, loops);
+        SimProcess started = new SimProcess(name(), world, loops);
         process = started;
         started.setUsualDiskDelay(diskDelay);
         started.observe(observer);
-        world.note("broker " + id + " starts");
+        world.note(name() + " starts");
         failuresBefore = disk.failures();
         failedReadsBefore = disk.failedReads();
         shortagesBefore = disk.shortages() - (disk.isShort() ? 1 : 0);
@@ -168,7 +186,7 @@ public final class SimBroker {
             // Crashed while it read its disk.
         } catch (StartException e) {
             if (started.isAlive() && hasGoodDisk() && !hasFailedToRead() && !disk.isShort()) {
-                world.fail("broker " + id + " cannot start: " + e.getMessage(), e);
+                world.fail(name() + " cannot start: " + e.getMessage(), e);
             }
             end("cannot start", true);
         } finally {
@@ -193,7 +211,7 @@ public final class SimBroker {
         if (process == null) {
             return;
         }
-        world.note("broker " + id + " " + how);
+        world.note(name() + " " + how);
         process.die();
         if (hasPower) {
             disk.killProcess();
@@ -217,7 +235,7 @@ public final class SimBroker {
             return;
         }
         stopping = true;
-        world.note("broker " + id + " is told to stop");
+        world.note(name() + " is told to stop");
         broker.stop();
     }
 
@@ -229,9 +247,9 @@ public final class SimBroker {
                 boolean couldNotStart = hasFailedToRead() && !isReady();
                 boolean isRetired = decommissioned.getAsBoolean();
                 if (!stopping && !isRetired && hasGoodDisk() && !couldNotStart && disk.shortages() == shortagesBefore) {
-                    world.fail("broker " + id + " has stopped though nobody told it to", null);
+                    world.fail(name() + " has stopped though nobody told it to", null);
                 }
-                world.note("broker " + id + " has stopped");
+                world.note(name() + " has stopped");
                 ended.die();
                 disk.killProcess();
                 network.ended(ended, host(), true);

@@ -30,11 +30,18 @@ public final class SimClient {
     private final SimProcess process;
     private final EventLoop loop;
     private final String host;
+    private final Subnet brokers;
     private final SimNetwork simNetwork;
     private final Network network;
     private final Map<Integer, Link> links = new TreeMap<>();
 
     public SimClient(String name, String host, SimWorld world, SimNetwork network) {
+        this(name, host, Subnet.PRIMARY, world, network);
+    }
+
+    /** @param brokers where the cluster is that it calls */
+    public SimClient(String name, String host, Subnet brokers, SimWorld world, SimNetwork network) {
+        this.brokers = brokers;
         this.name = name;
         this.process = new SimProcess(name, world, 1);
         this.loop = process.loop(0);
@@ -143,7 +150,7 @@ public final class SimClient {
 
         Link(int broker) {
             this.broker = broker;
-            InetSocketAddress address = InetSocketAddress.createUnresolved(SimBroker.host(broker), BROKER_PORT);
+            InetSocketAddress address = InetSocketAddress.createUnresolved(brokers.host(broker), BROKER_PORT);
             network.connect(address, MAX_FRAME_BYTES, loop, this);
         }
 

@@ -257,6 +257,24 @@ public final class SimDisk {
         earlier.clear();
     }
 
+    /** Deletes the directory of a replica, {@code topic-N}, while the broker is down. */
+    public void lose(String replica) {
+        try {
+            for (Path directory : directories) {
+                Path log = directory.resolve(replica);
+                if (files.exists(log)) {
+                    for (String file : files.list(log)) {
+                        files.delete(log.resolve(file));
+                    }
+                    files.delete(log);
+                    files.syncDirectory(directory);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Another disk takes this one's place: an empty one, or one of those before, as it was. Returns which, for people. */
     public String replace() {
         boolean isEmpty = earlier.isEmpty() || random.nextBoolean();

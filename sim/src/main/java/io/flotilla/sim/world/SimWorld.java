@@ -1,6 +1,8 @@
 package io.flotilla.sim.world;
 
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -10,6 +12,8 @@ import java.util.random.RandomGenerator;
 public final class SimWorld {
     public static final long MILLIS = 1_000_000;
     public static final long SECOND = 1_000 * MILLIS;
+
+    private static final long MOST_EVENTS = 20_000_000;
 
     private final EventQueue events = new EventQueue();
     private final SplittableRandom seeds;
@@ -62,6 +66,29 @@ public final class SimWorld {
         current = null;
         currentLoop = null;
         return true;
+    }
+
+    public void runFor(int seconds) {
+        long end = now + seconds * SECOND;
+        runUntil(() -> now >= end, seconds + 1, () -> "time stands still");
+    }
+
+    /**
+     * Lets things happen until a goal is reached.
+     *
+     * @param what says why the goal is not reached
+     * @throws SimulationFailure if that takes longer, or a check fails meanwhile
+     */
+    public void runUntil(BooleanSupplier goal, int seconds, Supplier<String> what) {
+        long deadline = now + seconds * SECOND;
+        for (long step = 0; step % 64 != 0 || !goal.getAsBoolean(); step++) {
+            if (!step() || now > deadline || happened > MOST_EVENTS) {
+                throw new SimulationFailure("after " + seconds + " s: " + what.get(), null);
+            }
+            if (failure != null) {
+                throw failure;
+            }
+        }
     }
 
     /** Says whose code runs from here to the end of the event. */

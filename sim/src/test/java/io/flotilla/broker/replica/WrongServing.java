@@ -71,6 +71,20 @@ public final class WrongServing {
         }
     };
 
+    public static final ServingRules PRODUCERS_KEPT_AT_PROMOTION = new ServingRules() {
+        @Override
+        public boolean clearsProducersAtPromotion() {
+            return false;
+        }
+    };
+
+    public static final ServingRules TRUNCATION_FOLLOWED = new ServingRules() {
+        @Override
+        public boolean stopsAtDivergence() {
+            return false;
+        }
+    };
+
     public static final ServingRules SEQUENCES_NOT_CHECKED = new ServingRules() {
         @Override
         boolean checksSequences() {

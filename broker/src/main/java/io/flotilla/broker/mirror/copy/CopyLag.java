@@ -1,5 +1,12 @@
 package io.flotilla.broker.mirror.copy;
 
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
 /**
  * How far a copy is behind its source, in one term of its leader. Times are in milliseconds since the epoch, and -1 is unknown.
  *
@@ -7,6 +14,8 @@ package io.flotilla.broker.mirror.copy;
  * as it reaches, within that time, every end that the source had.
  */
 final class CopyLag {
+    private static final int MAX_GOALS = 16;
+
     private long sourceEnd = -1;
     private long sourceSeenMs = -1;
     private long newestCopiedMs = -1;
@@ -17,10 +26,14 @@ final class CopyLag {
     /** The copy held no record at this time, so it needs no tombstone that the source met earlier. */
     private long emptyMs = -1;
 
-    /** An end that the copy has yet to reach, or -1, and when the source had it. */
-    private long goal = -1;
+    /** The ends that the copy has yet to reach, each with the last time when the source had no more. */
+    private final NavigableMap<Long, Long> goals = new TreeMap<>();
 
-    private long goalMs;
+    /** The {@code delete.retention.ms} last seen, and the lowest one that a raise at {@link #raisedMs} has replaced. */
+    private long retentionMs = Long.MAX_VALUE;
+
+    private long formerRetentionMs = Long.MAX_VALUE;
+    private long raisedMs = -1;
 
     /**
      * Notes a fetch that has been copied.
@@ -31,14 +44,45 @@ final class CopyLag {
         // A new leader's high watermark may lag behind its predecessor's.
         sourceEnd = Math.max(sourceEnd, highWatermark);
         sourceSeenMs = nowMs;
-        if (logEnd >= sourceEnd) {
-            reachedMs = askedMs;
-            goal = -1;
-        } else if (logEnd >= goal) {
-            reachedMs = goal < 0 ? reachedMs : goalMs;
-            goal = sourceEnd;
-            goalMs = askedMs;
+        goals.put(sourceEnd, askedMs);
+        reached(logEnd);
+        if (goals.size() > MAX_GOALS) {
+            dropClosestGoal();
         }
+    }
+
+    /** The copy has all offsets below this one. */
+    void reached(long offset) {
+        while (!goals.isEmpty() && goals.firstKey() <= offset) {
+            reachedMs = goals.pollFirstEntry().getValue();
+        }
+    }
+
+    /** Keeps the first and the last goal, and the others evenly spread in time. */
+    private void dropClosestGoal() {
+        List<Map.Entry<Long, Long>> all = List.copyOf(goals.entrySet());
+        int closest = IntStream.range(1, all.size() - 1)
+                .boxed()
+                .min(Comparator.comparingLong(
+                        i -> all.get(i + 1).getValue() - all.get(i - 1).getValue()))
+                .orElseThrow();
+        goals.remove(all.get(closest).getKey());
+    }
+
+    /**
+     * Returns how long the source keeps a tombstone that it has met since a time. Compaction fixes that when it meets one, so raising the
+     * setting does not save those that it met before.
+     */
+    long retentionSince(long sinceMs, long currentRetentionMs, long nowMs) {
+        if (sinceMs >= raisedMs) {
+            formerRetentionMs = Long.MAX_VALUE;
+        }
+        if (currentRetentionMs > retentionMs) {
+            formerRetentionMs = Math.min(formerRetentionMs, retentionMs);
+            raisedMs = nowMs;
+        }
+        retentionMs = currentRetentionMs;
+        return Math.min(formerRetentionMs, retentionMs);
     }
 
     void wasEmptyAt(long millis) {

@@ -29,8 +29,8 @@ final class FetchedBatches {
     private final long highWatermark;
     private final boolean slices;
 
-    /** Whether offsets that the source has compacted may have held a tombstone or marker that the copy needs. */
-    private final boolean late;
+    /** Then the copy holds nothing that a missing tombstone or marker could decide. */
+    private final boolean wasEmpty;
 
     private final BatchCursor cursor = new BatchCursor();
     private long appendedBytes;
@@ -38,7 +38,8 @@ final class FetchedBatches {
     private @Nullable Trouble trouble;
 
     /** @param records stays the caller's */
-    FetchedBatches(MirrorPartition partition, ByteBuf records, long highWatermark, long responseBytes, boolean late) {
+    FetchedBatches(
+            MirrorPartition partition, ByteBuf records, long highWatermark, long responseBytes, boolean wasEmpty) {
         this.partition = partition;
         this.replica = partition.replica();
         this.mirror = replica.mirror();
@@ -46,7 +47,7 @@ final class FetchedBatches {
         this.records = records;
         this.highWatermark = highWatermark;
         this.slices = (long) records.readableBytes() * MAX_PINNED_RATIO >= responseBytes;
-        this.late = late;
+        this.wasEmpty = wasEmpty;
         cursor.wrap(records);
     }
 
@@ -96,11 +97,14 @@ final class FetchedBatches {
             kept = false;
         }
         boolean compacted = !kept || base > position || batch.recordCount() != next - base;
-        boolean lostOutcome = !kept
+        Trouble late = compacted && !wasEmpty ? partition.lateness() : null;
+        if (late != null) {
+            return stop(late);
+        }
+        if (!kept
                 && batch.isControl()
-                && replica.log().producers().transactions().isOpen(batch.producerId());
-        if ((compacted && late) || lostOutcome) {
-            return stop(Trouble.tooFarBehind(position, replica.config().deleteRetentionMs()));
+                && replica.log().producers().transactions().isOpen(batch.producerId())) {
+            return stop(Trouble.markerLost(base));
         }
         if (!mirror.hasCapacity()
                 || !copy.enterEpoch(batch.partitionLeaderEpoch(), partition.completeMs())

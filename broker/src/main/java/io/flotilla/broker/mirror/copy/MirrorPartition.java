@@ -60,6 +60,7 @@ final class MirrorPartition {
         this.rules = rules;
         this.retryNanos = clock.nanoTime();
         this.lastActiveNanos = retryNanos;
+        tombstoneRetentionMs();
     }
 
     Replica replica() {
@@ -120,6 +121,22 @@ final class MirrorPartition {
     long completeMs() {
         MirrorMark mark = copy.mark();
         return Math.max(lag.completeMs(), mark == null ? -1 : mark.progress().completeMs());
+    }
+
+    /** See {@link CopyLag#retentionSince}. Call it regularly, so that it sees each value of the setting. */
+    long tombstoneRetentionMs() {
+        return lag.retentionSince(completeMs(), replica.config().deleteRetentionMs(), clock.millis());
+    }
+
+    /** Why offsets that the source lacks from the copy's position on may have held a tombstone or marker that it needs, or null. */
+    @Nullable
+    Trouble lateness() {
+        lag.reached(copy.position());
+        long behindMs = clock.millis() - completeMs();
+        long retentionMs = tombstoneRetentionMs();
+        return replica.config().compact() && behindMs > retentionMs
+                ? Trouble.tooFarBehind(copy.position(), behindMs, retentionMs)
+                : null;
     }
 
     // ---- when to fetch

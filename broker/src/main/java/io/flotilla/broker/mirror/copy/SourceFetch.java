@@ -1,6 +1,5 @@
 package io.flotilla.broker.mirror.copy;
 
-import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.mirror.copy.SourceRequests.PartitionKey;
 import io.flotilla.broker.mirror.source.Fetched;
@@ -180,14 +179,11 @@ final class SourceFetch {
 
     private FetchedBatches begin(Answer answer) {
         MirrorPartition partition = answer.partition();
-        TopicConfig config = partition.replica().config();
         boolean empty = partition.copy().isEmpty();
         if (empty) {
             partition.lag().wasEmptyAt(askedMs);
         }
-        boolean late =
-                config.compact() && !empty && clock.millis() - partition.completeMs() > config.deleteRetentionMs();
-        return new FetchedBatches(partition, answer.records(), answer.body().highWatermark(), responseBytes, late);
+        return new FetchedBatches(partition, answer.records(), answer.body().highWatermark(), responseBytes, empty);
     }
 
     private void finish(Answer answer, FetchedBatches copied) {
@@ -214,9 +210,9 @@ final class SourceFetch {
         }
         copy.followStart(answer.body().logStartOffset());
         partition.lag().fetched(sourceEnd, partition.replica().log().logEndOffset(), askedMs, clock.millis());
-        TopicConfig config = partition.replica().config();
-        if (config.compact()) {
-            copy.saveComplete(partition.completeMs(), Math.max(MIN_SAVE_INTERVAL_MS, config.deleteRetentionMs() / 4));
+        if (partition.replica().config().compact()) {
+            copy.saveComplete(
+                    partition.completeMs(), Math.max(MIN_SAVE_INTERVAL_MS, partition.tombstoneRetentionMs() / 4));
         }
     }
 }

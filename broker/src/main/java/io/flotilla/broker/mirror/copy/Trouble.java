@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 record Trouble(@Nullable String cause, String problem) {
     private static final String KEEP_OR_COPY_AGAIN =
             " Run `flotilla mirror failover` to keep this copy, or delete the topic here to copy it again";
+    private static final String RAISE_AND_COPY_AGAIN =
+            " Set the source topic's delete.retention.ms above the time that a whole copy takes, then delete the topic here to"
+                    + " copy it again";
 
     static Trouble unavailable(String problem) {
         return new Trouble(null, problem);
@@ -44,12 +47,20 @@ record Trouble(@Nullable String cause, String problem) {
                         + " topic here");
     }
 
-    static Trouble tooFarBehind(long offset, long deleteRetentionMs) {
+    static Trouble tooFarBehind(long offset, long behindMs, long deleteRetentionMs) {
         return new Trouble(
                 "too-far-behind",
-                "The source compacted offset " + offset + " while this copy lagged by more than delete.retention.ms ("
-                        + deleteRetentionMs + "), so it may miss tombstones or transaction markers. Raise that setting"
-                        + " at the source, then delete the topic here to copy it again");
+                "The source compacted offset " + offset + " while this copy was " + behindMs
+                        + " ms behind. It keeps tombstones and" + " transaction markers for only " + deleteRetentionMs
+                        + " ms, so the copy may have missed some." + RAISE_AND_COPY_AGAIN);
+    }
+
+    static Trouble markerLost(long offset) {
+        return new Trouble(
+                "too-far-behind",
+                "The source compacted the marker at offset " + offset
+                        + " before it was copied, so the outcome of a copied" + " transaction is unknown."
+                        + RAISE_AND_COPY_AGAIN);
     }
 
     static Trouble oldFormat(long offset) {
