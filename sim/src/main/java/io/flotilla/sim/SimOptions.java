@@ -41,6 +41,10 @@ record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolea
                 kinds);
     }
 
+    SimOptions withMirror() {
+        return new SimOptions(seed, brokers, faults, seconds, readable, true);
+    }
+
     SimOptions withTrace() {
         return new SimOptions(seed, brokers, faults, seconds, true, mirrors);
     }

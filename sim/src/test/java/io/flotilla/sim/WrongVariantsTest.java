@@ -55,7 +55,9 @@ class WrongVariantsTest {
 
     /** A change in timing may need other seeds; {@code -Dflotilla.sim.variants=NAME} finds one. */
     @ParameterizedTest
-    @CsvSource({"PRODUCERS_KEPT_AT_PROMOTION, 1, has acknowledged standby-writer", "TRUNCATION_FOLLOWED, 20, fragile-0"
+    @CsvSource({
+        "PRODUCERS_KEPT_AT_PROMOTION, 1, has acknowledged standby-writer",
+        "TRUNCATION_FOLLOWED, 28, before and after a truncation"
     })
     void isCaughtWithTwoClusters(WrongVariant wrong, long seed, String finding) {
         assertThat(Simulation.run(wrong.options(seed), wrong.variant).failure()).hasMessageContaining(finding);

@@ -33,12 +33,15 @@ final class Track {
 
     private record Place(int term, long offset) {}
 
+    private record Term(long firstOffset, int previous) {}
+
     final PartitionId id;
     final String topic;
     private final String name;
     private final Map<Place, Batch> appended = new HashMap<>();
     private final Map<Integer, Long> lastIndexByTerm = new HashMap<>();
     private final List<Place> committed = new ArrayList<>();
+    private final Map<Integer, Term> terms = new HashMap<>();
     private Ledger ledger;
 
     /** The history that a forced recovery has replaced from {@link #forkOffset} on. */
@@ -95,7 +98,7 @@ final class Track {
             own.index = log.committedIndex();
             mark = log.mirror().at(own.index);
             for (long end = log.offsetAfter(own.index); own.end < end; ) {
-                Place place = new Place(log.termAt(log.indexOf(own.end)), own.end);
+                Place place = new Place(termOf(own.end, log.termAt(own.index)), own.end);
                 Batch batch = Objects.requireNonNull(appended.get(place), () -> name + " never appended at " + place);
                 check.accept(this, batch);
                 batch.records().forEach(record -> own.add(record, batch.transactional()));
@@ -106,17 +109,26 @@ final class Track {
         own.start = Math.max(own.start, log.logStartOffset());
     }
 
+    /** The term of an offset in a log that goes on to a later term. The log itself may have trimmed it in the turn that committed it. */
+    private int termOf(long offset, int later) {
+        Term term = Objects.requireNonNull(terms.get(later));
+        return term.firstOffset() <= offset ? later : termOf(offset, term.previous());
+    }
+
     private void readAppended(PartitionLog log, int term) {
         Long known = lastIndexByTerm.put(term, log.lastIndex());
         long before = known != null ? known : log.lastIndex();
         while (known == null && before >= log.firstIndex() && log.termAt(before) == term) {
             before--;
         }
+        if (known == null) {
+            terms.put(term, new Term(log.offsetAfter(before), log.termAt(before)));
+        }
         if (former == null && term >= RECOVERED_TERM) {
             former = ledger;
             forkOffset = committed.stream()
-                    .filter(place -> place.offset() >= log.logEndOffset()
-                            || log.termAt(log.indexOf(place.offset())) != place.term())
+                    .filter(place ->
+                            place.offset() >= log.logEndOffset() || termOf(place.offset(), term) != place.term())
                     .mapToLong(Place::offset)
                     .findFirst()
                     .orElse(former.end);
