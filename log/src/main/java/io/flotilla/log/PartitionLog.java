@@ -50,7 +50,7 @@ public final class PartitionLog extends LogView {
     private LogCompaction compaction;
     private LogRetention retention;
     private LogAborts aborts;
-    private final Set<LogFlag> flags;
+    private final LogFlags flags;
     private boolean appendedSinceTick;
 
     private LogFailure failure;
@@ -61,7 +61,7 @@ public final class PartitionLog extends LogView {
             LogId id, LogStore store, LogConfig config, LogState state, Set<LogFlag> flags, PurgeMarks purgeMarks) {
         super(id, state);
         this.purges = new LogPurges(this, store, purgeMarks);
-        this.flags = flags;
+        this.flags = new LogFlags(this, flags);
         this.store = store;
         this.config = config;
         this.tail = new Tail(store.cachedBytes());
@@ -74,7 +74,7 @@ public final class PartitionLog extends LogView {
     public void start(Executor loop, LogListener toListener) {
         listener = toListener;
         writer = store.writer(id().group(), loop, new Progress());
-        writer.setCaching(flags.contains(LogFlag.WRITE_CACHING));
+        writer.setCaching(flags.hadWriteCaching());
         readBy(new LogReads(this, store, loop, config.indexIntervalBytes()));
         repairs = new LogRepairs(this, store, loop, writer);
         compaction = new LogCompaction(this, store, writer, snapshots, removals);
@@ -83,61 +83,10 @@ public final class PartitionLog extends LogView {
         if (store.flusher().failure() != null) {
             writer.abandon(store.flusher().failure());
         } else {
-            setCaching(config.writeCaching(), flags.contains(LogFlag.WRITE_CACHING));
+            setCaching(config.writeCaching(), flags.hadWriteCaching());
             committed(state().committedIndex());
             // Those that the last stop kept from going.
             retention.removeOldSegments();
-        }
-    }
-
-    /**
-     * Whether this replica may have acknowledged entries, or given votes, that it does not know of any more: it must neither
-     * vote nor stand for election until its group has taken it in anew. Survives restarts.
-     */
-    public boolean isForgetful() {
-        return flags.contains(LogFlag.FORGETFUL);
-    }
-
-    /** The group has taken this replica in anew, knowing that it remembered nothing: it is like any other again. */
-    public void remember() {
-        unset(LogFlag.FORGETFUL);
-    }
-
-    /**
-     * Whether this log holds entries from before its replica became forgetful. If the others compact theirs, what deletes some of its
-     * records may be gone there. Survives restarts.
-     */
-    public boolean isOutdated() {
-        return flags.contains(LogFlag.OUTDATED);
-    }
-
-    /** The group counts on this log again, as it is. */
-    public void takenIn() {
-        unset(LogFlag.OUTDATED);
-    }
-
-    /**
-     * Whether entries that this replica acknowledged before they were synced may be missing from the end, since its machine lost power or
-     * its disk failed. Survives restarts.
-     */
-    public boolean isIncomplete() {
-        return flags.contains(LogFlag.INCOMPLETE);
-    }
-
-    /** What may have been missing is there again. */
-    public void complete() {
-        unset(LogFlag.INCOMPLETE);
-    }
-
-    /** Whether others had a say in the group when this log was opened ({@link io.flotilla.log.dir.DirectoryLogs#setShared}). */
-    public boolean isShared() {
-        return flags.contains(LogFlag.SHARED);
-    }
-
-    private void unset(LogFlag flag) {
-        if (flags.contains(flag) && isUsable()) {
-            writer.steps().unset(flag, () -> flags.remove(flag));
-            writer.kick();
         }
     }
 
@@ -385,6 +334,11 @@ public final class PartitionLog extends LogView {
     }
 
     // ---- Care of what is written
+
+    /** What this replica may have lost, so that its group cannot count on it. */
+    public LogFlags flags() {
+        return flags;
+    }
 
     /** What finds and repairs damage in the files. */
     public LogRepairs repairs() {

@@ -109,7 +109,7 @@ class AcceptedLossesTest extends RecoveryFixture {
         assertThat(refused()).isEqualTo(new Remains(0, 10, 10));
         accept();
         assertThat(fixture.log.logEndOffset()).isEqualTo(10);
-        assertThat(fixture.log.isForgetful()).isTrue();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
         fixture.close();
     }
 

@@ -237,7 +237,7 @@ final class CompactionWorkload {
     void reopen() throws IOException {
         fixture.open();
         fixture.tasks.runAll();
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         assertThat(fixture.log.lastIndex()).isGreaterThanOrEqualTo(committed);
         written.tailMap(fixture.log.logEndOffset()).clear();
         produced.tailMap(fixture.log.logEndOffset()).clear();

@@ -458,7 +458,7 @@ final class CrashWorkload {
         fixture.failure = null;
         fixture.open();
         fixture.tasks.runAll();
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         assertThat(fixture.log.lastIndex()).isGreaterThanOrEqualTo(stable);
         versions.add(model.copy());
         List<Found> found = KeyedModel.read(fixture, random);

@@ -464,7 +464,7 @@ final class DirectoriesWorkload {
 
         private void check() throws IOException {
             tasks.runAll();
-            assertThat(log.isForgetful()).isIn(false, madeAgain);
+            assertThat(log.flags().isForgetful()).isIn(false, madeAgain);
             assertThat(log.lastIndex()).isGreaterThanOrEqualTo(unsure ? 0 : stable);
             List<Entry> entries = new ArrayList<>();
             for (long next = log.firstIndex(); next <= log.lastIndex(); ) {

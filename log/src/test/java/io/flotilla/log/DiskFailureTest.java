@@ -93,7 +93,7 @@ class DiskFailureTest {
         fixture.close();
         fixture.open();
         assertThat(fixture.log.lastIndex()).isEqualTo(1);
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         fixture.close();
     }
 
@@ -183,7 +183,7 @@ class DiskFailureTest {
         fixture.kill();
         fixture.disk.powerLoss(Seeds.nothingKept());
         fixture.open();
-        assertThat(fixture.log.isForgetful())
+        assertThat(fixture.log.flags().isForgetful())
                 .as("what was acknowledged is still missed")
                 .isTrue();
         fixture.kill();

@@ -157,7 +157,7 @@ class LogDirectoryTest {
         disk.delete(ROOT.resolve(HardStateJournal.FILE));
         LogDirectory withoutVotes = open(NODE_1);
         PartitionLog log = openLog(withoutVotes, TOPIC);
-        assertThat(log.isForgetful()).isTrue();
+        assertThat(log.flags().isForgetful()).isTrue();
         close(log);
     }
 

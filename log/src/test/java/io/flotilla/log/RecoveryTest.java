@@ -56,7 +56,7 @@ class RecoveryTest extends RecoveryFixture {
         fixture.disk.flip(segment(0), 600, 1);
         fixture.open();
         assertThat(fixture.log.lastIndex()).isEqualTo(3);
-        assertThat(fixture.log.isForgetful()).isTrue();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
         assertThat(fixture.report.notes()).contains("does not vote");
         assertThat(contents().keySet())
                 .anyMatch(name -> name.startsWith("00000000000000000000.log.") && name.endsWith(".quarantine"))
@@ -64,18 +64,18 @@ class RecoveryTest extends RecoveryFixture {
         append(3);
         fixture.kill();
         fixture.open();
-        assertThat(fixture.log.isForgetful()).isTrue();
-        fixture.log.remember();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
+        fixture.log.flags().remember();
         fixture.tasks.runAll();
-        assertThat(fixture.log.isForgetful()).isFalse();
-        assertThat(fixture.log.isOutdated()).isTrue();
-        fixture.log.takenIn();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isOutdated()).isTrue();
+        fixture.log.flags().takenIn();
         fixture.tasks.runAll();
-        assertThat(fixture.log.isOutdated()).isFalse();
+        assertThat(fixture.log.flags().isOutdated()).isFalse();
         fixture.kill();
         fixture.disk.powerLoss(Seeds.random(3));
         fixture.open();
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         assertThat(fixture.log.lastIndex()).isEqualTo(6);
         fixture.close();
     }
@@ -103,7 +103,7 @@ class RecoveryTest extends RecoveryFixture {
             life.open();
 
             assertThat(life.log.lastIndex()).as("bit %d", bit).isEqualTo(index - 1);
-            assertThat(life.log.isForgetful()).isTrue();
+            assertThat(life.log.flags().isForgetful()).isTrue();
             life.close();
         }
     }
@@ -146,7 +146,7 @@ class RecoveryTest extends RecoveryFixture {
             life.disk.powerLoss(Seeds.random(operation));
             life.open();
             assertThat(life.log.lastIndex()).isEqualTo(3);
-            assertThat(life.log.isForgetful())
+            assertThat(life.log.flags().isForgetful())
                     .as("after operation %d", operation)
                     .isTrue();
             life.close();
@@ -163,7 +163,7 @@ class RecoveryTest extends RecoveryFixture {
         Path journal = LogFixture.ROOT.resolve("hard-state.journal");
         fixture.disk.flip(journal, 12, 1);
         fixture.open();
-        assertThat(fixture.log.isForgetful()).isTrue();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
         assertThat(fixture.disk.exists(LogFixture.ROOT.resolve("hard-state.journal.1.damaged")))
                 .isTrue();
         fixture.close();
@@ -392,7 +392,7 @@ class RecoveryTest extends RecoveryFixture {
         fixture.hasPeers = true;
         fixture.open();
         assertThat(fixture.log.lastIndex()).isZero();
-        assertThat(fixture.log.isForgetful()).isTrue();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
         fixture.close();
     }
 
@@ -468,6 +468,6 @@ class RecoveryTest extends RecoveryFixture {
             file.write(new ByteBuffer[] {zeros}, 1, sector);
         }
         fixture.open();
-        assertThat(fixture.log.isForgetful()).isTrue();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
     }
 }

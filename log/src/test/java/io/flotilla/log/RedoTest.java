@@ -139,7 +139,7 @@ class RedoTest {
         }
         fixture.open();
         assertThat(fixture.log.lastIndex()).isEqualTo(1);
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         fixture.close();
     }
 
@@ -255,7 +255,7 @@ class RedoTest {
         }
         fixture.disk.flip(RedoJournal.file(LogFixture.ROOT, 0), 512 + 40, 1);
         fixture.open();
-        assertThat(fixture.log.isForgetful()).isEqualTo(powerLost);
+        assertThat(fixture.log.flags().isForgetful()).isEqualTo(powerLost);
         fixture.close();
     }
 
@@ -274,7 +274,7 @@ class RedoTest {
             journal.truncate(from);
         }
         fixture.open();
-        assertThat(fixture.log.isForgetful()).isTrue();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
         fixture.close();
     }
 
@@ -375,7 +375,7 @@ class RedoTest {
             segment.truncate(0);
         }
         fixture.open();
-        assertThat(fixture.log.isForgetful()).isTrue();
+        assertThat(fixture.log.flags().isForgetful()).isTrue();
         fixture.close();
     }
 }

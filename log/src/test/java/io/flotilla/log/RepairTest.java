@@ -134,7 +134,7 @@ class RepairTest {
 
     private void assertSame() {
         assertThat(all(bad)).isEqualTo(all(good));
-        assertThat(bad.log.isForgetful()).isFalse();
+        assertThat(bad.log.flags().isForgetful()).isFalse();
         assertThat(bad.log.termStarts()).isEqualTo(good.log.termStarts());
         assertThat(bad.log.findByTimestamp(20, RECORDS)).isNotNull();
     }

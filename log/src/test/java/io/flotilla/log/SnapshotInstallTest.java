@@ -232,7 +232,7 @@ class SnapshotInstallTest {
         follower.disk.powerLoss(Seeds.nothingKept());
         follower.open();
         assertThat(follower.log.lastIndex()).isEqualTo(5);
-        assertThat(follower.log.isForgetful()).isFalse();
+        assertThat(follower.log.flags().isForgetful()).isFalse();
         follower.close();
     }
 

@@ -58,7 +58,7 @@ abstract class TooManyOpenFilesFixture {
     static void assertNothingIsSetAside(LogFixture fixture) throws IOException {
         assertThat(fixture.disk.list(LogFixture.ROOT)).noneMatch(name -> name.endsWith("-stray"));
         assertThat(fixture.disk.list(fixture.path())).noneMatch(name -> name.endsWith(".quarantine"));
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         assertThat(fixture.failure).isNull();
         assertThat(fixture.directory.failure()).isNull();
     }

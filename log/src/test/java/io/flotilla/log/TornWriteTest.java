@@ -71,7 +71,7 @@ class TornWriteTest extends RecoveryFixture {
         fixture.disk.powerLoss(Seeds.random(1));
         fixture.open();
         assertThat(fixture.report.cutBytes()).isEqualTo(300);
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         assertThat(fixture.log.lastIndex()).isEqualTo(2);
         fixture.close();
     }
@@ -140,7 +140,7 @@ class TornWriteTest extends RecoveryFixture {
         fixture.disk.powerLoss(Seeds.random(1));
         fixture.open();
         assertThat(fixture.log.lastIndex()).isEqualTo(2);
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         fixture.close();
     }
 
@@ -192,7 +192,7 @@ class TornWriteTest extends RecoveryFixture {
         fixture.kill();
         fixture.open();
         assertThat(fixture.report.cutBytes()).isEqualTo(300);
-        assertThat(fixture.log.isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
         fixture.close();
     }
 

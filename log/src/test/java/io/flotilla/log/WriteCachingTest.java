@@ -48,16 +48,16 @@ class WriteCachingTest {
     @Test
     void entriesMayBeMissingAfterALossOfPowerUntilTheGroupSaysThatNoneAre() throws IOException {
         losePower();
-        assertThat(fixture.log.isIncomplete()).isTrue();
+        assertThat(fixture.log.flags().isIncomplete()).isTrue();
         fixture.kill();
         fixture.open();
-        assertThat(fixture.log.isIncomplete()).isTrue();
-        fixture.log.complete();
+        assertThat(fixture.log.flags().isIncomplete()).isTrue();
+        fixture.log.flags().complete();
         fixture.tasks.runAll();
-        assertThat(fixture.log.isIncomplete()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isFalse();
         fixture.kill();
         fixture.open();
-        assertThat(fixture.log.isIncomplete()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isFalse();
     }
 
     @Test
@@ -65,7 +65,7 @@ class WriteCachingTest {
         long last = fixture.log.lastIndex();
         fixture.kill();
         fixture.open();
-        assertThat(fixture.log.isIncomplete()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isFalse();
         assertThat(fixture.log.lastIndex()).isEqualTo(last);
     }
 
@@ -76,7 +76,7 @@ class WriteCachingTest {
         fixture.tasks.runAll();
         fixture.config = SYNCED;
         losePower();
-        assertThat(fixture.log.isIncomplete()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isFalse();
         assertThat(fixture.log.lastIndex()).isEqualTo(last);
     }
 
@@ -84,11 +84,11 @@ class WriteCachingTest {
     void whatCountsIsHowEntriesWereWrittenNotHowTheyAreToBe() throws IOException {
         fixture.config = SYNCED;
         losePower();
-        assertThat(fixture.log.isIncomplete()).isTrue();
-        fixture.log.complete();
+        assertThat(fixture.log.flags().isIncomplete()).isTrue();
+        fixture.log.flags().complete();
         fixture.tasks.runAll();
         losePower();
-        assertThat(fixture.log.isIncomplete()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isFalse();
     }
 
     @Test
@@ -98,7 +98,7 @@ class WriteCachingTest {
         for (int i = 0; i < 2; i++) {
             OpenResult result = fixture.directory.logs().open(id, new byte[0], CACHED, 0, Losses.FETCHED);
             PartitionLog other = ((OpenResult.Opened) result).log();
-            assertThat(other.isIncomplete()).isFalse();
+            assertThat(other.flags().isIncomplete()).isFalse();
             other.start(fixture.tasks.loop, new LogListener() {
                 @Override
                 public void durable(long lastIndex, int term) {}
@@ -119,7 +119,7 @@ class WriteCachingTest {
         fixture.log.append(Batches.records(Compression.NONE, 60, 1), 3, 0);
         fixture.tasks.runAll();
         losePower();
-        assertThat(fixture.log.isIncomplete()).isTrue();
+        assertThat(fixture.log.flags().isIncomplete()).isTrue();
     }
 
     @Test
@@ -128,7 +128,7 @@ class WriteCachingTest {
         fixture.log.append(Batches.leaderChange(1, 4), 4, 0);
         fixture.tasks.runAll();
         losePower();
-        assertThat(fixture.log.isIncomplete()).isTrue();
+        assertThat(fixture.log.flags().isIncomplete()).isTrue();
     }
 
     @Test

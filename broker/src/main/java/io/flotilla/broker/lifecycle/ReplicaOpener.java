@@ -276,13 +276,13 @@ public final class ReplicaOpener {
 
     /** Whether the log lost what others may count on; who is a group of its own has nobody to disappoint. */
     private boolean isForgetful(PartitionLog log, boolean alone) {
-        if (log.isForgetful() && alone && !log.isShared() && isOnlyVoter(log)) {
+        if (log.flags().isForgetful() && alone && !log.flags().isShared() && isOnlyVoter(log)) {
             LOG.warn(
                     "{}: this is the only replica, so the records that it lost cannot be restored",
                     log.id().directoryName());
             return false;
         }
-        return log.isForgetful();
+        return log.flags().isForgetful();
     }
 
     private boolean isOnlyVoter(PartitionLog log) {
@@ -319,6 +319,6 @@ public final class ReplicaOpener {
                 log.committedIndex(),
                 configurations,
                 lostEntries || lacksMembers,
-                log.isIncomplete());
+                log.flags().isIncomplete());
     }
 }

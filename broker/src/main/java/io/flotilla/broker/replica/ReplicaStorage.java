@@ -95,9 +95,9 @@ public final class ReplicaStorage implements GroupStorage {
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
                         // From now on the journal says whether this replica remembers.
-                        log.remember();
+                        log.flags().remember();
                         if (!state.isForgetful()) {
-                            log.takenIn();
+                            log.flags().takenIn();
                         }
                         persisted.run();
                     } else {
@@ -108,7 +108,7 @@ public final class ReplicaStorage implements GroupStorage {
 
     @Override
     public void complete() {
-        log.complete();
+        log.flags().complete();
     }
 
     @Override

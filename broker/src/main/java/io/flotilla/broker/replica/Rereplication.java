@@ -29,7 +29,7 @@ final class Rereplication {
         if (!replica.isElected()
                 && replica.leaderId() != RaftCore.NO_NODE
                 && replica.config().compact()
-                && log.isOutdated()
+                && log.flags().isOutdated()
                 && replica.group().core().isForgetful()) {
             replica.beginAnew("it may hold records that all other replicas have deleted, so it is re-replicated");
         }

@@ -77,7 +77,7 @@ public final class DirectoryLogs {
 
     /**
      * Opens a partition's log, and creates it if it is absent. Several threads may open different logs at once. If committed entries are
-     * missing, the log reports lost state ({@link io.flotilla.log.PartitionLog#isForgetful}).
+     * missing, the log reports lost state ({@link io.flotilla.log.LogFlags#isForgetful}).
      *
      * @param initialConfiguration the group's configuration if this call creates the log
      * @param nowMs the current time
@@ -177,7 +177,7 @@ public final class DirectoryLogs {
         return stray;
     }
 
-    /** Records durably that a closed log's replica may have lost votes and entries ({@link io.flotilla.log.PartitionLog#isForgetful}). */
+    /** Records durably that a closed log's replica may have lost votes and entries ({@link io.flotilla.log.LogFlags#isForgetful}). */
     public void setForgetful(LogId id) throws IOException {
         open.requireClosed(id);
         filesOf(id).setForgetful();
