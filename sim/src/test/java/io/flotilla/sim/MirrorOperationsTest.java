@@ -178,7 +178,7 @@ class MirrorOperationsTest extends MirrorScenario {
         source.append(idempotent(7, 1, "b"));
         mirrorAll();
         cluster.ask(
-                TierWorkload.setting("t", TierWorkload.TIERED),
+                TierWorkload.setting("t", Map.of("remote.storage.enable", "true", "local.retention.ms", "1")),
                 IncrementalAlterConfigsResponse.class,
                 answer -> answer.responses().get(0).errorCode());
         PartitionLog log = replica(leader(STANDBY)).log();
