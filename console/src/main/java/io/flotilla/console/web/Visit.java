@@ -72,6 +72,11 @@ public final class Visit implements AutoCloseable {
         return lease.client();
     }
 
+    /** Returns what the user may do. Ask before you offer a button or load a part that needs a right. */
+    public Rights may() {
+        return new Rights(this);
+    }
+
     /** Returns what the user's session remembers between requests. */
     public Memory memory() {
         return session.memory(request.remoteHost());

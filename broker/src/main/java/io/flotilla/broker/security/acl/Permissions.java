@@ -62,9 +62,9 @@ public final class Permissions {
         return authorizer == null || authorizer.allowsAny(principal, address, operation, type);
     }
 
-    /** The authorized operations on the cluster; none for a sender that may not describe it. */
+    /** The authorized operations on the cluster; none for a sender that may not describe it. Not audited: asking is no attempt. */
     public int clusterOperations() {
-        return checkCluster(Operation.DESCRIBE) ? operations(ResourceType.CLUSTER, ResourceType.CLUSTER_NAME) : 0;
+        return hasOnCluster(Operation.DESCRIBE) ? operations(ResourceType.CLUSTER, ResourceType.CLUSTER_NAME) : 0;
     }
 
     /** The authorized operations on a resource, as the bit field of Kafka's responses (KIP-430). */

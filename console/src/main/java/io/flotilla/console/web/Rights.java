@@ -1,0 +1,157 @@
+package io.flotilla.console.web;
+
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.DescribeClusterRequest;
+import io.flotilla.wire.message.DescribeClusterResponse;
+import io.flotilla.wire.message.DescribeGroupsRequest;
+import io.flotilla.wire.message.DescribeGroupsResponse;
+import io.flotilla.wire.message.MetadataRequest;
+import io.flotilla.wire.message.MetadataResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the user may do, from the authorized operations that brokers report (KIP-430). Pages ask before they offer or load something, so
+ * that browsing writes no denial into the audit log. This guards nothing: the broker decides every request, so a right that the cluster
+ * cannot report now counts as given. For one thread.
+ */
+public final class Rights {
+    private static final Duration MAX_AGE = Duration.ofSeconds(10);
+
+    /** The protocol's value for operations that the broker did not report. */
+    private static final int UNKNOWN = Integer.MIN_VALUE;
+
+    private final Visit visit;
+
+    /** The operations on each topic that the user may describe; null if the cluster did not answer. */
+    private record Topics(@Nullable Map<String, Integer> operations) {}
+
+    Rights(Visit visit) {
+        this.visit = visit;
+    }
+
+    /** Brokers report no right on the cluster to a user who may not describe it. */
+    public boolean onCluster(Operation operation) {
+        return allows(operations("cluster", () -> clusterOperations(visit.client())), operation);
+    }
+
+    /** Costs one request, and a denial if the user may not describe the topic; for many or unknown topics use {@link #onListedTopic}. */
+    public boolean onTopic(Operation operation, String topic) {
+        List<MetadataRequest.Topic> asked =
+                List.of(MetadataRequest.Topic.builder().name(topic).build());
+        return allows(operations("topic " + topic, () -> topics(asked).get(0).topicAuthorizedOperations()), operation);
+    }
+
+    /** Looks the topic up in the list of all topics, which is loaded once. False for a topic that does not exist. */
+    public boolean onListedTopic(Operation operation, String topic) {
+        Map<String, Integer> all = allTopics();
+        return all == null || allows(all.getOrDefault(topic, 0), operation);
+    }
+
+    /** Whether the user has the right on at least one existing topic. */
+    public boolean onAnyTopic(Operation operation) {
+        Map<String, Integer> all = allTopics();
+        return all == null || all.values().stream().anyMatch(operations -> allows(operations, operation));
+    }
+
+    /** Costs two requests, and a denial if the user may not describe the group. */
+    public boolean onGroup(Operation operation, String group) {
+        return allows(operations("group " + group, () -> groupOperations(visit.client(), group)), operation);
+    }
+
+    /** The protocol cannot ask about names that nobody has chosen yet, so the right on an existing topic stands for its prefix. */
+    public boolean createTopics() {
+        return onCluster(Operation.CREATE) || onAnyTopic(Operation.CREATE);
+    }
+
+    /** Ends the request, without asking the broker for what it would deny, unless the user has this right on the cluster. */
+    public void requireOnCluster(Operation operation) {
+        require(onCluster(operation), operation, "the cluster");
+    }
+
+    /** Like {@link #requireOnCluster}, for a topic. */
+    public void requireOnTopic(Operation operation, String topic) {
+        require(onTopic(operation, topic), operation, "topic " + topic);
+    }
+
+    /** Loads a part of a page only if the user has this right on the cluster. */
+    public <T> Part<T> loadWithCluster(Operation operation, Supplier<T> loader) {
+        return onCluster(operation) ? Part.load(loader) : new Part<>(null, lack(operation, "the cluster"), true);
+    }
+
+    /** Like {@link #loadWithCluster}, for a topic. */
+    public <T> Part<T> loadWithTopic(Operation operation, String topic, Supplier<T> loader) {
+        return onTopic(operation, topic)
+                ? Part.load(loader)
+                : new Part<>(null, lack(operation, "topic " + topic), true);
+    }
+
+    private static void require(boolean given, Operation operation, String resource) {
+        if (!given) {
+            throw Refusal.denied(lack(operation, resource));
+        }
+    }
+
+    private static String lack(Operation operation, String resource) {
+        return "You need the right " + operation + " on " + resource + ".";
+    }
+
+    private static boolean allows(int operations, Operation operation) {
+        return operations == UNKNOWN || (operations & (1 << operation.code())) != 0;
+    }
+
+    private int operations(String resource, Supplier<Integer> query) {
+        return visit.memory().cached("rights on " + resource, Integer.class, MAX_AGE, () -> {
+            try {
+                return query.get();
+            } catch (ClientException e) {
+                return e.isDenial() ? 0 : UNKNOWN;
+            }
+        });
+    }
+
+    private @Nullable Map<String, Integer> allTopics() {
+        Supplier<Topics> query = () -> {
+            try {
+                return new Topics(topics(null).stream()
+                        .collect(Collectors.toUnmodifiableMap(
+                                MetadataResponse.Topic::name, MetadataResponse.Topic::topicAuthorizedOperations)));
+            } catch (ClientException e) {
+                return new Topics(null);
+            }
+        };
+        return visit.memory()
+                .cached("rights on topics", Topics.class, MAX_AGE, query)
+                .operations();
+    }
+
+    private List<MetadataResponse.Topic> topics(@Nullable List<MetadataRequest.Topic> asked) {
+        MetadataRequest request = MetadataRequest.builder()
+                .topics(asked)
+                .allowAutoTopicCreation(false)
+                .includeTopicAuthorizedOperations(true)
+                .build();
+        return visit.client().call(request, MetadataResponse.class).topics();
+    }
+
+    private static int clusterOperations(KafkaClient client) {
+        DescribeClusterRequest request = DescribeClusterRequest.builder()
+                .includeClusterAuthorizedOperations(true)
+                .build();
+        return client.call(request, DescribeClusterResponse.class).clusterAuthorizedOperations();
+    }
+
+    private static int groupOperations(KafkaClient client, String group) {
+        DescribeGroupsRequest request = new DescribeGroupsRequest(List.of(group), true);
+        return client.call(client.coordinator(group), request, DescribeGroupsResponse.class)
+                .groups()
+                .get(0)
+                .authorizedOperations();
+    }
+}
