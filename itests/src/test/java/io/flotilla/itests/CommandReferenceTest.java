@@ -26,7 +26,7 @@ class CommandReferenceTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
     private static final Path EXAMPLES = Path.of("../cli/src/main/resources/io/flotilla/cli/examples.txt");
     private static final List<String> CLUSTER_OPTIONS = List.of("--bootstrap-server", "--command-config");
-    private static final Pattern INVOCATION = Pattern.compile("flotilla ([^|)>]+)");
+    private static final Pattern INVOCATION = Pattern.compile("flotilla ([^|)<>]+)");
     private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
     private static final String INTRODUCTION = """
             # Commands

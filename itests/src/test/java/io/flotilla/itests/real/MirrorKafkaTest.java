@@ -183,6 +183,9 @@ final class MirrorKafkaTest {
                     member.commitSync();
                 }
             }
+            assertThat(groupWarnings()).contains("__consumer_offsets");
+            kafka.admin().cli().out("acl create --user mirror --topic __consumer_offsets --operation describe");
+            Await.untilAsserted(() -> assertThat(groupWarnings()).doesNotContain("__consumer_offsets"));
             awaitProgress();
             killAndRestart();
         }
@@ -201,6 +204,10 @@ final class MirrorKafkaTest {
         assertThat(newestOfEachKey(target))
                 .hasSameSizeAs(profiles.values().keySet())
                 .isEqualTo(newestOfEachKey(source));
+    }
+
+    private String groupWarnings() {
+        return cli.run("mirror update old --groups .* --dry-run").orFail().errors();
     }
 
     /** Kills the metadata leaders of both clusters at once, and then the Flotilla broker that copies a transactional partition. */

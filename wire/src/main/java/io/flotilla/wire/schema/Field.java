@@ -19,6 +19,12 @@ public record Field(
         int tag,
         boolean ignorable,
         boolean inflexible) {
+    private static final int FIRST_OWN_TAG = 10_000;
+
+    /** Whether Flotilla added this field to a message of Kafka's. Kafka skips such a high tag as unknown. */
+    public boolean isOwn() {
+        return tag >= FIRST_OWN_TAG;
+    }
 
     /** How generated methods refer to the value: safe from parameters and locals of the same name. */
     String reference() {

@@ -67,7 +67,7 @@ final class KafkaMessages {
         try {
             Object theirs = type.getConstructor().newInstance();
             for (Field field : struct.fields()) {
-                if (field.versions().contains(version)) {
+                if (field.versions().contains(version) && !field.isOwn()) {
                     Method setter = setter(type, field.name());
                     setter.invoke(theirs, value(setter, RandomMessages.get(ours, field.name()), field.type(), version));
                 }

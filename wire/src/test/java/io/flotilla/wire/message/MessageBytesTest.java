@@ -30,7 +30,7 @@ class MessageBytesTest {
     @MethodSource("kafkas")
     void ourBytesAreKafkasBytes(Versioned message) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Message ours = message.random(seed);
+            Message ours = message.randomForKafka(seed);
             var theirs = KafkaMessages.copyOf(ours, message.definition(), message.version());
             byte[] bytes = bytes(ours, message.version());
 

@@ -28,6 +28,7 @@ final class RandomMessages {
     private final Definition definition;
     private final int version;
     private final Random random;
+    private boolean ownFields = true;
 
     RandomMessages(Definition definition, int version, long seed) {
         this.definition = definition;
@@ -60,6 +61,12 @@ final class RandomMessages {
     record Versioned(Definition definition, short version) {
         Message random(long seed) {
             return new RandomMessages(definition, version, seed).message();
+        }
+
+        Message randomForKafka(long seed) {
+            RandomMessages messages = new RandomMessages(definition, version, seed);
+            messages.ownFields = false;
+            return messages.message();
         }
 
         Message read(ByteBuf in) {
@@ -132,7 +139,7 @@ final class RandomMessages {
     private Object struct(Struct struct) {
         Map<String, Object> values = new LinkedHashMap<>();
         for (Field field : struct.fields()) {
-            if (field.versions().contains(version)) {
+            if (field.versions().contains(version) && (ownFields || !field.isOwn())) {
                 values.put(field.name(), value(field));
             }
         }

@@ -58,6 +58,9 @@ class DefinitionsAgainstKafkaTest {
     private static List<String> lines(Struct struct, Versions context, String indent) {
         List<String> lines = new ArrayList<>();
         for (Field field : struct.fields()) {
+            if (field.isOwn()) {
+                continue;
+            }
             lines.add(indent
                     + line(
                             field.name(),

@@ -134,6 +134,10 @@ final class Inspection {
             if (groups.commits.isEmpty() && groups.failures.isEmpty()) {
                 warn(
                         "No matching group of the source has offsets yet, or the link's user lacks DESCRIBE on the groups");
+            } else if (!groups.commits.isEmpty() && !source.showsCoordinators()) {
+                warn(
+                        "Give the link's user DESCRIBE on the source's topic __consumer_offsets. Without it, a promotion"
+                                + " while a group has no coordinator keeps that group's older offsets, and its consumers repeat records");
             }
         });
     }

@@ -98,6 +98,11 @@ final class SourceView {
                 : null;
     }
 
+    /** Whether the link's user may see the topic from which {@link #lacksCoordinator} tells. */
+    boolean showsCoordinators() {
+        return topics.containsKey(TopicNames.CONSUMER_OFFSETS);
+    }
+
     /** Whether some groups have no coordinator, so that no broker lists them. */
     boolean lacksCoordinator() {
         MetadataResponse.Topic offsets = topics.get(TopicNames.CONSUMER_OFFSETS);
