@@ -5,7 +5,8 @@ request
 response
   errorCode        int16
   problem          string? = null  # why its last call to the store failed
-  partitions       []Partition     # the tiered partitions of these topics that it leads
+  partitions       []Partition     # the tiered partitions of these topics of which it has a replica
     topicId        uuid
     partition      int32
     bytes          int64           # of their objects
+    localOnlyBytes int64 = -1 tag 0  # of the records that no object holds yet

@@ -9,12 +9,18 @@ public final class ClientException extends RuntimeException {
     private final ErrorCode error;
     private final boolean tlsFailure;
 
+    /** Null unless this is a denial of a known right. */
+    private final transient Denial denial;
+
+    private record Denial(String doing, String user, Right right) {}
+
     private ClientException(ErrorCode error, String message) {
-        this(error, message, false);
+        this(error, message, false, null);
     }
 
-    private ClientException(ErrorCode error, String message, boolean tlsFailure) {
+    private ClientException(ErrorCode error, String message, boolean tlsFailure, Denial denial) {
         super(message, null, false, false);
+        this.denial = denial;
         this.error = error;
         this.tlsFailure = tlsFailure;
     }
@@ -31,6 +37,32 @@ public final class ClientException extends RuntimeException {
         return new ClientException(error, doing + ": " + why + " (" + error + ")");
     }
 
+    /**
+     * The broker denied a right. The message names it, and the command that grants it.
+     *
+     * @param user null if only the broker knows the principal
+     */
+    public static ClientException denied(String doing, String user, Right right) {
+        String message = doing + ": not authorized: " + right.lackedBy(user) + " (" + right.denial() + ")";
+        return new ClientException(right.denial(), message, false, new Denial(doing, user, right));
+    }
+
+    /**
+     * Turns a denial of DESCRIBE on a topic or group into one of the operation that the caller was going to need, which implies
+     * DESCRIBE, so that one ACL is enough. Returns any other failure as it is.
+     */
+    public ClientException needing(Right.Operation operation) {
+        if (denial == null
+                || denial.right().operation() != Right.Operation.DESCRIBE
+                || denial.right().resource() == Right.Resource.CLUSTER) {
+            return this;
+        }
+        return denied(
+                denial.doing(),
+                denial.user(),
+                new Right(operation, denial.right().resource(), denial.right().name()));
+    }
+
     /** The broker could not be talked to. */
     public static ClientException network(String message) {
         return new ClientException(ErrorCode.NETWORK_EXCEPTION, message);
@@ -43,7 +75,7 @@ public final class ClientException extends RuntimeException {
 
     /** An {@link #authentication} failure that a certificate caused, not a password. */
     public static ClientException tls(String message) {
-        return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message, true);
+        return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message, true, null);
     }
 
     /** Whether one side refused the other's certificate. */

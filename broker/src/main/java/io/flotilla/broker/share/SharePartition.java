@@ -165,8 +165,6 @@ final class SharePartition {
         if (acquired instanceof Acquired.Later) {
             watchers.put(demand.memberId(), watcher);
             awaitRecord(config.readCommitted());
-        } else if (acquired instanceof Acquired.Records records) {
-            replica.traffic().fetched(records.batches().readableBytes());
         }
         return acquired;
     }

@@ -5,7 +5,7 @@ import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
-import io.flotilla.cli.output.Listing;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.mirror.Mirrors;
@@ -94,7 +94,8 @@ public final class TopicCommand implements Runnable {
             @Option(names = "--internal", description = "Also those that brokers use themselves.") boolean internal,
             @Option(
                             names = {"-l", "--details"},
-                            description = "Add partitions, replication factor and the size of one copy.")
+                            description =
+                                    "Add partitions, replication factor and the size of one copy: local, in the object store and in total.")
                     boolean details,
             @Option(names = "--json", description = "Print JSON with these details, for programs.") boolean json) {
         try (KafkaClient client = cluster.connect()) {
@@ -105,13 +106,10 @@ public final class TopicCommand implements Runnable {
                         .forEach(topic -> out().println(topic.name()));
                 return;
             }
-            Listing listing = new Listing("topic", "partitions", "replicationFactor", "bytes");
-            for (TopicDetails topic : topics.details()) {
-                if (internal || !topic.internal()) {
-                    listing.row(topic.name(), topic.partitions().size(), topic.replicationFactor(), topic.bytes());
-                }
-            }
-            listing.print(out(), json);
+            List<TopicDetails> shown = topics.sizes().stream()
+                    .filter(topic -> internal || !topic.internal())
+                    .toList();
+            TopicFormat.listing(shown, json).print(out(), json);
         }
     }
 
@@ -126,7 +124,15 @@ public final class TopicCommand implements Runnable {
             @Option(names = "--json", description = Json.HELP) boolean json) {
         try (KafkaClient client = cluster.connect()) {
             TopicDetails topic = new Topics(client).details(name);
-            List<Configs.Setting> settings = new Configs(client).describe(Configs.Resource.TOPIC, name);
+            List<Configs.Setting> settings = null;
+            try {
+                settings = new Configs(client).describe(Configs.Resource.TOPIC, name);
+            } catch (ClientException e) {
+                if (allSettings || !e.isDenial()) {
+                    throw e;
+                }
+                spec.commandLine().getErr().println("warning: the settings are left out; " + e.getMessage());
+            }
             if (allSettings) {
                 SettingOptions.listing(settings).print(out(), json);
                 return;

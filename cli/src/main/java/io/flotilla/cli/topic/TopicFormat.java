@@ -3,6 +3,7 @@ package io.flotilla.cli.topic;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.mirror.MirrorStage;
 import io.flotilla.client.mirror.Mirrors;
@@ -16,9 +17,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Prints a topic, with the settings that are its own, for people or for programs. */
+/**
+ * Prints a topic, with the settings that are its own, for people or for programs.
+ *
+ * @param settings null if the user may not read them
+ */
 @NullMarked
-record TopicFormat(TopicDetails topic, List<Configs.Setting> settings, Mirrors.@Nullable Origin origin) {
+record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings, Mirrors.@Nullable Origin origin) {
     void print(PrintWriter out) {
         out.printf(
                 "Topic %s  id %s  partitions %d  replication factor %d%n",
@@ -29,6 +34,11 @@ record TopicFormat(TopicDetails topic, List<Configs.Setting> settings, Mirrors.@
                     Escapes.line(origin.sourceClusterId()),
                     origin.link(),
                     origin.stage().label());
+        }
+        if (topic.isTiered()) {
+            out.printf(
+                    "Tiered: %s in total, %s on local disk, %s in the object store%n",
+                    size(topic.totalBytes()), size(topic.bytes()), size(topic.remoteBytes()));
         }
         ownSettings().forEach((name, value) -> out.printf("Config %s=%s%n", name, value));
         partitions("none").print(out, false);
@@ -41,7 +51,10 @@ record TopicFormat(TopicDetails topic, List<Configs.Setting> settings, Mirrors.@
                 "internal", topic.internal(),
                 "replicationFactor", topic.replicationFactor(),
                 "bytes", topic.bytes(),
-                "configs", ownSettings(),
+                "tiered", topic.isTiered(),
+                "remoteBytes", topic.remoteBytes(),
+                "totalBytes", topic.totalBytes(),
+                "configs", settings == null ? null : ownSettings(),
                 "partitions", partitions(null).rows());
         if (origin != null) {
             json.put(
@@ -56,13 +69,24 @@ record TopicFormat(TopicDetails topic, List<Configs.Setting> settings, Mirrors.@
 
     private Map<String, @Nullable String> ownSettings() {
         Map<String, @Nullable String> own = new TreeMap<>();
-        settings.stream().filter(Configs.Setting::own).forEach(setting -> own.put(setting.name(), setting.value()));
+        if (settings != null) {
+            settings.stream().filter(Configs.Setting::own).forEach(setting -> own.put(setting.name(), setting.value()));
+        }
         return own;
     }
 
     private Listing partitions(@Nullable String noLeader) {
         Listing listing = new Listing(
-                "partition", "leader", "epoch", "replicas", "inSync", "start", "end", "bytes", "remoteBytes");
+                "partition",
+                "leader",
+                "epoch",
+                "replicas",
+                "inSync",
+                "start",
+                "end",
+                "bytes",
+                "remoteBytes",
+                "totalBytes");
         for (TopicDetails.Partition partition : topic.partitions()) {
             listing.row(
                     partition.number(),
@@ -73,11 +97,33 @@ record TopicFormat(TopicDetails topic, List<Configs.Setting> settings, Mirrors.@
                     partition.start(),
                     partition.end(),
                     partition.bytes(),
-                    partition.remoteBytes());
+                    partition.remoteBytes(),
+                    partition.totalBytes());
         }
-        return topic.partitions().stream().anyMatch(partition -> partition.remoteBytes() != null)
+        return topic.isTiered() ? listing : listing.without("remoteBytes").without("totalBytes");
+    }
+
+    private static String size(@Nullable Long bytes) {
+        return bytes == null ? "unknown" : Amounts.bytes(bytes);
+    }
+
+    /** Lists topics with their sizes. A table has the columns of tiered storage only if a topic uses it. */
+    static Listing listing(List<TopicDetails> topics, boolean json) {
+        Listing listing =
+                new Listing("topic", "partitions", "replicationFactor", "bytes", "tiered", "remoteBytes", "totalBytes");
+        for (TopicDetails topic : topics) {
+            listing.row(
+                    topic.name(),
+                    topic.partitions().size(),
+                    topic.replicationFactor(),
+                    topic.bytes(),
+                    json ? topic.isTiered() : topic.isTiered() ? "yes" : "no",
+                    topic.remoteBytes(),
+                    topic.totalBytes());
+        }
+        return json || topics.stream().anyMatch(TopicDetails::isTiered)
                 ? listing
-                : listing.without("remoteBytes");
+                : listing.without("tiered").without("remoteBytes").without("totalBytes");
     }
 
     /** As Kafka's tools write it. */

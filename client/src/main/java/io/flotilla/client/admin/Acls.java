@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreateAclsRequest.Creation;
@@ -28,7 +29,8 @@ public final class Acls {
         client.retrying(() -> {
             CreateAclsResponse response = client.call(new CreateAclsRequest(acls), CreateAclsResponse.class);
             response.results()
-                    .forEach(each -> ClientException.check(each.errorCode(), "creating ACLs", each.errorMessage()));
+                    .forEach(each -> client.check(
+                            each.errorCode(), "creating ACLs", each.errorMessage(), Operation.ALTER.onCluster()));
             return response;
         });
     }
@@ -45,7 +47,7 @@ public final class Acls {
                 filter.permissionType());
         return client.retrying(() -> {
             DescribeAclsResponse response = client.call(request, DescribeAclsResponse.class);
-            ClientException.check(response.errorCode(), "listing ACLs", response.errorMessage());
+            client.check(response.errorCode(), "listing ACLs", response.errorMessage(), Operation.DESCRIBE.onCluster());
             return response.resources().stream()
                     .flatMap(resource -> resource.acls().stream()
                             .map(acl -> new Creation(
@@ -66,9 +68,9 @@ public final class Acls {
             List<Creation> deleted = new ArrayList<>();
             DeleteAclsResponse response = client.call(new DeleteAclsRequest(filters), DeleteAclsResponse.class);
             for (DeleteAclsResponse.FilterResult result : response.filterResults()) {
-                ClientException.check(result.errorCode(), "deleting ACLs", result.errorMessage());
+                client.check(result.errorCode(), "deleting ACLs", result.errorMessage(), Operation.ALTER.onCluster());
                 for (DeleteAclsResponse.MatchingAcl acl : result.matchingAcls()) {
-                    ClientException.check(acl.errorCode(), "deleting ACLs", acl.errorMessage());
+                    client.check(acl.errorCode(), "deleting ACLs", acl.errorMessage(), Operation.ALTER.onCluster());
                     deleted.add(new Creation(
                             acl.resourceType(),
                             acl.resourceName(),

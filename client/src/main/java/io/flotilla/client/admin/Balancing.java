@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -79,8 +80,12 @@ public final class Balancing {
                 () -> status(client.call(DescribeBalanceRequest.builder().build(), DescribeBalanceResponse.class)));
     }
 
-    static Status status(DescribeBalanceResponse response) {
-        ClientException.check(response.errorCode(), "describing the brokers", response.errorMessage());
+    Status status(DescribeBalanceResponse response) {
+        client.check(
+                response.errorCode(),
+                "describing the brokers",
+                response.errorMessage(),
+                Operation.DESCRIBE.onCluster());
         return new Status(
                 response.metadataLeaderId(),
                 response.automatic(),
@@ -144,7 +149,7 @@ public final class Balancing {
                 List<Integer> ids = status().brokers().stream().map(Broker::id).toList();
                 ClientException.check(response.errorCode(), doing, "there is no such broker; the brokers are " + ids);
             }
-            ClientException.check(response.errorCode(), doing, response.errorMessage());
+            client.check(response.errorCode(), doing, response.errorMessage(), Operation.ALTER.onCluster());
             return state(response.previousState());
         });
     }
@@ -159,7 +164,8 @@ public final class Balancing {
                 RebalanceRequest.builder().dryRun(dryRun).unpin(unpin).build();
         return client.retrying(() -> {
             RebalanceResponse response = client.call(request, RebalanceResponse.class);
-            ClientException.check(response.errorCode(), "planning a rebalance", response.errorMessage());
+            client.check(
+                    response.errorCode(), "planning a rebalance", response.errorMessage(), Operation.ALTER.onCluster());
             return response;
         });
     }

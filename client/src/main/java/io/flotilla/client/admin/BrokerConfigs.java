@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
@@ -71,8 +72,11 @@ public final class BrokerConfigs {
             DescribeConfigsResponse.Resource result = client.call(broker, request, DescribeConfigsResponse.class)
                     .results()
                     .get(0);
-            ClientException.check(
-                    result.errorCode(), "reading the configuration of broker " + broker, result.errorMessage());
+            client.check(
+                    result.errorCode(),
+                    "reading the configuration of broker " + broker,
+                    result.errorMessage(),
+                    Operation.DESCRIBE_CONFIGS.onCluster());
             return result.configs().stream()
                     .map(config -> new Setting(
                             config.name(),

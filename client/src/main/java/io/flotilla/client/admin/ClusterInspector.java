@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.ClusterState.Partition;
@@ -61,7 +62,8 @@ public final class ClusterInspector {
         List<MetadataResponse.Topic> topics = client.metadata(null, false).topics();
         DescribeClusterResponse cluster = client.call(
                 DescribeClusterRequest.builder().includeFencedBrokers(true).build(), DescribeClusterResponse.class);
-        ClientException.check(cluster.errorCode(), "describing the cluster", cluster.errorMessage());
+        client.check(
+                cluster.errorCode(), "describing the cluster", cluster.errorMessage(), Operation.DESCRIBE.onCluster());
         List<Broker> brokers = cluster.brokers().stream()
                 .sorted(Comparator.comparingInt(DescribeClusterResponse.Broker::brokerId))
                 .map(this::ask)
@@ -92,10 +94,18 @@ public final class ClusterInspector {
         try {
             DescribeReplicasResponse replicas =
                     client.probe(id, address, new DescribeReplicasRequest(null), DescribeReplicasResponse.class);
-            ClientException.check(replicas.errorCode(), "describing the replicas of broker " + id, null);
+            client.check(
+                    replicas.errorCode(),
+                    "describing the replicas of broker " + id,
+                    null,
+                    Operation.DESCRIBE.onCluster());
             DescribeLogDirsResponse dirs =
                     client.probe(id, address, new DescribeLogDirsRequest(List.of()), DescribeLogDirsResponse.class);
-            ClientException.check(dirs.errorCode(), "describing the log directories of broker " + id, null);
+            client.check(
+                    dirs.errorCode(),
+                    "describing the log directories of broker " + id,
+                    null,
+                    Operation.DESCRIBE.onCluster());
             List<Disk> disks = dirs.results().stream()
                     .map(dir -> new Disk(
                             dir.logDir(),
@@ -199,7 +209,11 @@ public final class ClusterInspector {
             for (DescribeConfigsResponse.Resource topic :
                     client.call(request, DescribeConfigsResponse.class).results()) {
                 if (topic.errorCode() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
-                    ClientException.check(topic.errorCode(), "topic " + topic.resourceName(), topic.errorMessage());
+                    client.check(
+                            topic.errorCode(),
+                            "topic " + topic.resourceName(),
+                            topic.errorMessage(),
+                            Operation.DESCRIBE_CONFIGS.onTopic(topic.resourceName()));
                 }
                 topic.configs().forEach(config -> byTopic.put(topic.resourceName(), Integer.valueOf(config.value())));
             }
@@ -211,11 +225,12 @@ public final class ClusterInspector {
 
     private Optional<Balancing.Status> balance(Broker leader) {
         try {
-            return Optional.of(Balancing.status(client.probe(
-                    leader.id(),
-                    leader.address(),
-                    DescribeBalanceRequest.builder().build(),
-                    DescribeBalanceResponse.class)));
+            return Optional.of(new Balancing(client)
+                    .status(client.probe(
+                            leader.id(),
+                            leader.address(),
+                            DescribeBalanceRequest.builder().build(),
+                            DescribeBalanceResponse.class)));
         } catch (ClientException e) {
             // An older release closes the connection. The rest is still enough to guide its rolling upgrade.
             return Optional.empty();

@@ -1,6 +1,8 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
@@ -44,6 +46,14 @@ public final class Configs {
             this.code = (byte) code;
             this.ownSource = (byte) ownSource;
         }
+
+        private Right right(Operation operation, String name) {
+            return switch (this) {
+                case TOPIC -> operation.onTopic(name);
+                case GROUP -> operation.onGroup(name);
+                case BROKER, ALL_BROKERS -> operation.onCluster();
+            };
+        }
     }
 
     /**
@@ -74,10 +84,11 @@ public final class Configs {
             DescribeConfigsResponse.Resource result = client.call(request, DescribeConfigsResponse.class)
                     .results()
                     .get(0);
-            ClientException.check(
+            client.check(
                     result.errorCode(),
                     "reading the configuration of " + type.word + " " + name,
-                    result.errorMessage());
+                    result.errorMessage(),
+                    type.right(Operation.DESCRIBE_CONFIGS, name));
             return result.configs().stream()
                     .map(config -> new Setting(config.name(), config.value(), config.configSource() == type.ownSource))
                     .sorted(Comparator.comparing(Setting::name))
@@ -100,8 +111,11 @@ public final class Configs {
                             request, IncrementalAlterConfigsResponse.class)
                     .responses()
                     .get(0);
-            ClientException.check(
-                    result.errorCode(), ("configuring " + type.word + " " + name).strip(), result.errorMessage());
+            client.check(
+                    result.errorCode(),
+                    ("configuring " + type.word + " " + name).strip(),
+                    result.errorMessage(),
+                    type.right(Operation.ALTER_CONFIGS, name));
         });
     }
 }

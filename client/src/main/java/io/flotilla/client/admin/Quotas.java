@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterClientQuotasRequest.Entity;
@@ -37,7 +38,11 @@ public final class Quotas {
         return client.retrying(() -> {
             DescribeClientQuotasResponse response = client.call(
                     new DescribeClientQuotasRequest(components, exactly), DescribeClientQuotasResponse.class);
-            ClientException.check(response.errorCode(), "listing quotas", response.errorMessage());
+            client.check(
+                    response.errorCode(),
+                    "listing quotas",
+                    response.errorMessage(),
+                    Operation.DESCRIBE_CONFIGS.onCluster());
             return response.entries();
         });
     }
@@ -49,7 +54,11 @@ public final class Quotas {
         client.retrying(() -> {
             AlterClientQuotasResponse response = client.call(request, AlterClientQuotasResponse.class);
             response.entries()
-                    .forEach(each -> ClientException.check(each.errorCode(), "changing quotas", each.errorMessage()));
+                    .forEach(each -> client.check(
+                            each.errorCode(),
+                            "changing quotas",
+                            each.errorMessage(),
+                            Operation.ALTER_CONFIGS.onCluster()));
             return response;
         });
     }

@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
@@ -51,7 +52,8 @@ public final class Reassignments {
         return client.retrying(() -> {
             ListPartitionReassignmentsResponse response =
                     client.call(request, ListPartitionReassignmentsResponse.class);
-            ClientException.check(response.errorCode(), "listing moves", response.errorMessage());
+            client.check(
+                    response.errorCode(), "listing moves", response.errorMessage(), Operation.DESCRIBE.onCluster());
             List<Move> moves = new ArrayList<>();
             for (var topic : response.topics()) {
                 for (var partition : topic.partitions()) {
@@ -82,14 +84,16 @@ public final class Reassignments {
         client.retry(() -> {
             AlterPartitionReassignmentsResponse response =
                     client.call(request, AlterPartitionReassignmentsResponse.class);
-            ClientException.check(response.errorCode(), doing + "replicas", response.errorMessage());
+            client.check(
+                    response.errorCode(), doing + "replicas", response.errorMessage(), Operation.ALTER.onCluster());
             for (var topic : response.responses()) {
                 for (var partition : topic.partitions()) {
                     boolean resized = !resize && partition.errorCode() == ErrorCode.INVALID_REPLICATION_FACTOR.code();
-                    ClientException.check(
+                    client.check(
                             partition.errorCode(),
                             doing + topic.name() + "-" + partition.partitionIndex(),
-                            resized ? partition.errorMessage() + "; --resize allows it" : partition.errorMessage());
+                            resized ? partition.errorMessage() + "; --resize allows it" : partition.errorMessage(),
+                            Operation.ALTER.onCluster());
                 }
             }
         });

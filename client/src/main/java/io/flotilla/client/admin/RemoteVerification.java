@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
@@ -82,8 +83,11 @@ public final class RemoteVerification {
                     .findFirst()
                     .orElseThrow(() -> ClientException.fatal("topic " + topic + " was replaced meanwhile"));
             VerifyRemoteResponse response = client.call(leader, request, VerifyRemoteResponse.class);
-            ClientException.check(
-                    response.errorCode(), "verifying " + topic + "-" + request.partition(), response.errorMessage());
+            client.check(
+                    response.errorCode(),
+                    "verifying " + topic + "-" + request.partition(),
+                    response.errorMessage(),
+                    Operation.READ.onTopic(topic));
             return response;
         });
     }

@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerConnection;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.HostPort;
@@ -77,7 +78,11 @@ public final class ReplicaReports {
                 .includeFencedBrokers(true)
                 .build();
         DescribeClusterResponse response = client.call(request, DescribeClusterResponse.class);
-        ClientException.check(response.errorCode(), "asking for the brokers", response.errorMessage());
+        client.check(
+                response.errorCode(),
+                "asking for the brokers",
+                response.errorMessage(),
+                Operation.DESCRIBE.onCluster());
         return response.brokers();
     }
 
@@ -100,10 +105,11 @@ public final class ReplicaReports {
         }
         try (BrokerConnection connection = client.open(address, client.timeoutMs())) {
             ForceReplicaResponse response = connection.call(request, ForceReplicaResponse.class, client.timeoutMs());
-            ClientException.check(
+            client.check(
                     response.errorCode(),
                     "recovering %s-%d on broker %d".formatted(seen.topic(), seen.partition(), broker),
-                    response.errorMessage());
+                    response.errorMessage(),
+                    Operation.ALTER.onCluster());
             return response;
         }
     }
@@ -111,7 +117,7 @@ public final class ReplicaReports {
     private Report ask(int id, HostPort address, DescribeReplicasRequest request) {
         try {
             DescribeReplicasResponse response = client.probe(id, address, request, DescribeReplicasResponse.class);
-            ClientException.check(response.errorCode(), "asking " + address, null);
+            client.check(response.errorCode(), "asking " + address, null, Operation.DESCRIBE.onCluster());
             return new Report.Answered(response);
         } catch (ClientException e) {
             if (e.isDenial()) {

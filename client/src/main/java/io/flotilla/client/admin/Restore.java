@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.CommittedOffsets;
@@ -54,7 +55,11 @@ public final class Restore {
                 new RestoreTopicRequest(saved.name(), saved.clusterId(), saved.topicId(), replicationFactor, dryRun);
         RestoreTopicResponse restored = client.retrying(() -> {
             RestoreTopicResponse response = client.call(request, RestoreTopicResponse.class);
-            ClientException.check(response.errorCode(), "restoring topic " + saved.name(), response.errorMessage());
+            client.check(
+                    response.errorCode(),
+                    "restoring topic " + saved.name(),
+                    response.errorMessage(),
+                    Operation.ALTER.onCluster());
             return response;
         });
         SortedMap<String, Map<TopicPartition, Offset>> groups = new TreeMap<>();

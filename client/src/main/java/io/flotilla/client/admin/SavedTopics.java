@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
@@ -35,7 +36,11 @@ public record SavedTopics(List<Topic> topics, List<String> problems) {
             ListSavedTopicsRequest request = new ListSavedTopicsRequest(cursor);
             ListSavedTopicsResponse page = client.retrying(() -> {
                 ListSavedTopicsResponse response = client.call(request, ListSavedTopicsResponse.class);
-                ClientException.check(response.errorCode(), "listing saved topics", response.errorMessage());
+                client.check(
+                        response.errorCode(),
+                        "listing saved topics",
+                        response.errorMessage(),
+                        Operation.ALTER.onCluster());
                 return response;
             });
             topics.addAll(page.topics());

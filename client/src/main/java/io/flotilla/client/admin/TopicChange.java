@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
@@ -102,7 +103,11 @@ public final class TopicChange {
             CreatePartitionsResponse.Topic result = client.call(request, CreatePartitionsResponse.class)
                     .results()
                     .get(0);
-            ClientException.check(result.errorCode(), "adding partitions to topic " + topic, result.errorMessage());
+            client.check(
+                    result.errorCode(),
+                    "adding partitions to topic " + topic,
+                    result.errorMessage(),
+                    Operation.ALTER.onTopic(topic));
         });
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTrafficResponse;
@@ -59,7 +60,11 @@ public record Traffic(Map<Integer, DescribeTrafficResponse> brokers) {
             try {
                 DescribeTrafficResponse response = client.call(
                         broker.nodeId(), DescribeTrafficRequest.builder().build(), DescribeTrafficResponse.class);
-                ClientException.check(response.errorCode(), "reading the traffic of broker " + broker.nodeId(), null);
+                client.check(
+                        response.errorCode(),
+                        "reading the traffic of broker " + broker.nodeId(),
+                        null,
+                        Operation.DESCRIBE.onCluster());
                 answers.put(broker.nodeId(), response);
             } catch (ClientException e) {
                 if (!e.retriable()) {

@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Partial;
@@ -122,8 +123,12 @@ public final class Transactions {
                 .toList();
     }
 
-    private static Transaction transaction(DescribeTransactionsResponse.Transaction found, int coordinator) {
-        ClientException.check(found.errorCode(), "describing transactional id " + found.transactionalId(), null);
+    private Transaction transaction(DescribeTransactionsResponse.Transaction found, int coordinator) {
+        client.check(
+                found.errorCode(),
+                "describing transactional id " + found.transactionalId(),
+                null,
+                Operation.DESCRIBE.onTransactionalId(found.transactionalId()));
         List<TopicPartition> partitions = found.topics().stream()
                 .flatMap(topic -> TopicPartition.all(topic.topic(), topic.partitions()))
                 .sorted()
@@ -148,7 +153,11 @@ public final class Transactions {
         client.retrying(() -> {
             InitProducerIdResponse response =
                     client.call(client.transactionCoordinator(transaction.id()), request, InitProducerIdResponse.class);
-            ClientException.check(response.errorCode(), "fencing the producer of " + transaction.id(), null);
+            client.check(
+                    response.errorCode(),
+                    "fencing the producer of " + transaction.id(),
+                    null,
+                    Operation.WRITE.onTransactionalId(transaction.id()));
             return response;
         });
     }
@@ -168,7 +177,11 @@ public final class Transactions {
                     .get(0)
                     .partitions()
                     .get(0);
-            ClientException.check(found.errorCode(), "describing the producers of " + partition, found.errorMessage());
+            client.check(
+                    found.errorCode(),
+                    "describing the producers of " + partition,
+                    found.errorMessage(),
+                    Operation.READ.onTopic(partition.topic()));
             return found.activeProducers().stream()
                     .filter(producer -> producer.currentTxnStartOffset() >= 0)
                     .map(producer -> new Open(
@@ -212,7 +225,7 @@ public final class Transactions {
                     .partitions()
                     .get(0)
                     .errorCode();
-            ClientException.check(code, "writing an abort marker to " + partition, null);
+            client.check(code, "writing an abort marker to " + partition, null, Operation.ALTER.onCluster());
             return response;
         });
     }

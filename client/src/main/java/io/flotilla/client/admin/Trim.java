@@ -2,6 +2,7 @@ package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Offsets;
@@ -67,10 +68,11 @@ public final class Trim {
                 client.call(leader, request, DeleteRecordsResponse.class).topics()) {
             for (var partition : topic.partitions()) {
                 boolean compacted = partition.errorCode() == ErrorCode.POLICY_VIOLATION.code();
-                ClientException.check(
+                client.check(
                         partition.errorCode(),
                         "trimming " + topic.name() + "-" + partition.partitionIndex(),
-                        compacted ? "the topic's cleanup.policy must include delete" : null);
+                        compacted ? "the topic's cleanup.policy must include delete" : null,
+                        Operation.DELETE.onTopic(topic.name()));
             }
         }
     }

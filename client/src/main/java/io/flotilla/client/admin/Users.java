@@ -1,6 +1,7 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
@@ -32,7 +33,8 @@ public final class Users {
         return client.retrying(() -> {
             DescribeUserScramCredentialsResponse response = client.call(
                     new DescribeUserScramCredentialsRequest(List.of()), DescribeUserScramCredentialsResponse.class);
-            ClientException.check(response.errorCode(), "listing users", response.errorMessage());
+            client.check(
+                    response.errorCode(), "listing users", response.errorMessage(), Operation.DESCRIBE.onCluster());
             SortedMap<String, List<ScramMechanism>> users = new TreeMap<>();
             for (DescribeUserScramCredentialsResponse.Result user : response.results()) {
                 users.put(
@@ -79,7 +81,9 @@ public final class Users {
     private void alter(AlterUserScramCredentialsRequest request, String doing) {
         client.retrying(() -> {
             AlterUserScramCredentialsResponse response = client.call(request, AlterUserScramCredentialsResponse.class);
-            response.results().forEach(each -> ClientException.check(each.errorCode(), doing, each.errorMessage()));
+            response.results()
+                    .forEach(each ->
+                            client.check(each.errorCode(), doing, each.errorMessage(), Operation.ALTER.onCluster()));
             return response;
         });
     }

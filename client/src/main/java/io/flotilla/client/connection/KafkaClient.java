@@ -1,6 +1,11 @@
 package io.flotilla.client.connection;
 
+import static io.flotilla.client.Right.Operation.CREATE;
+import static io.flotilla.client.Right.Operation.DESCRIBE;
+import static io.flotilla.client.Right.Operation.WRITE;
+
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -116,6 +121,37 @@ public final class KafkaClient implements AutoCloseable {
                     "'" + address + "': " + parts[0] + " needs --command-config with security.protocol");
         }
         return parts[parts.length - 1];
+    }
+
+    /** The user that brokers take this client for, or null if only they know, as with a certificate. */
+    public String user() {
+        ClientSecurity security = profile.security();
+        if (security.login() != null) {
+            return security.login().user().isEmpty() ? null : security.login().user();
+        }
+        return security.tls() == null && profile.relay() == null ? "ANONYMOUS" : null;
+    }
+
+    /**
+     * Like {@link ClientException#check}, but a denial names the missing right.
+     *
+     * @param needed the rights that the request needs, at most one for each type of resource
+     */
+    public void check(short code, String doing, String detail, Right... needed) {
+        for (Right right : needed) {
+            if (right.denial().code() == code) {
+                throw ClientException.denied(doing, user(), right);
+            }
+        }
+        ClientException.check(code, doing, detail);
+    }
+
+    /** Checks the answer to InitProducerId without a transactional id, which brokers deny to a user who may write to no topic. */
+    public void checkProducerId(short code, String topic) {
+        if (code == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
+            throw ClientException.denied("writing to " + topic, user(), WRITE.onTopic(topic));
+        }
+        ClientException.check(code, "asking for a producer id", null);
     }
 
     /** Opens a connection that the caller owns. */
@@ -249,6 +285,9 @@ public final class KafkaClient implements AutoCloseable {
         return retrying(() -> {
             MetadataResponse.Topic topic =
                     metadata(List.of(name), create).topics().get(0);
+            if (create && topic.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                throw deniedToProducer(name);
+            }
             checkTopic(topic.errorCode(), name);
             for (MetadataResponse.Partition partition : topic.partitions()) {
                 if (partition.leaderId() < 0) {
@@ -263,11 +302,20 @@ public final class KafkaClient implements AutoCloseable {
         });
     }
 
+    /** Only a user who may describe a topic learns that it is missing. */
+    private ClientException deniedToProducer(String topic) {
+        boolean isMissing = metadata(List.of(topic), false).topics().get(0).errorCode()
+                == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code();
+        return isMissing
+                ? ClientException.denied("creating topic " + topic, user(), CREATE.onTopic(topic))
+                : ClientException.denied("writing to " + topic, user(), WRITE.onTopic(topic));
+    }
+
     /** Fails when the code that came for a topic says so, with what to do where it is not there. */
-    public static void checkTopic(short code, String name) {
+    public void checkTopic(short code, String name) {
         boolean unknown = code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code();
         String detail = unknown ? "there is none; `flotilla topic list` shows those there are" : null;
-        ClientException.check(code, "looking for topic " + name, detail);
+        check(code, "looking for topic " + name, detail, DESCRIBE.onTopic(name));
     }
 
     /** The broker that coordinates a consumer group. Fails, retriably, while there is none. */
@@ -287,7 +335,12 @@ public final class KafkaClient implements AutoCloseable {
                 .build();
         FindCoordinatorResponse.Coordinator found =
                 call(request, FindCoordinatorResponse.class).coordinators().get(0);
-        ClientException.check(found.errorCode(), "looking for the coordinator of " + name, found.errorMessage());
+        check(
+                found.errorCode(),
+                "looking for the coordinator of " + name,
+                found.errorMessage(),
+                DESCRIBE.onGroup(key),
+                DESCRIBE.onTransactionalId(key));
         addresses.put(found.nodeId(), new HostPort(found.host(), found.port()));
         return found.nodeId();
     }

@@ -1,6 +1,6 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
@@ -70,7 +70,12 @@ public record CommittedOffsets(KafkaClient client, int coordinator) {
         for (var topic :
                 client.call(coordinator, request, OffsetCommitResponse.class).topics()) {
             for (var partition : topic.partitions()) {
-                ClientException.check(partition.errorCode(), "committing offsets of group " + group, null);
+                client.check(
+                        partition.errorCode(),
+                        "committing offsets of group " + group,
+                        null,
+                        Operation.READ.onGroup(group),
+                        Operation.READ.onTopic(directory.name(topic.name(), topic.topicId())));
             }
         }
     }
@@ -88,14 +93,19 @@ public record CommittedOffsets(KafkaClient client, int coordinator) {
         return client.call(coordinator, request, OffsetFetchResponse.class).groups();
     }
 
-    private static SortedMap<TopicPartition, Long> offsets(OffsetFetchResponse.Group group, TopicDirectory directory) {
+    private SortedMap<TopicPartition, Long> offsets(OffsetFetchResponse.Group group, TopicDirectory directory) {
         String doing = "reading the offsets of group " + group.groupId();
-        ClientException.check(group.errorCode(), doing, null);
+        client.check(group.errorCode(), doing, null, Operation.DESCRIBE.onGroup(group.groupId()));
         SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
         for (OffsetFetchResponse.GroupTopic topic : group.topics()) {
             String name = directory.name(topic.name(), topic.topicId());
             for (OffsetFetchResponse.GroupPartition partition : topic.partitions()) {
-                ClientException.check(partition.errorCode(), doing, null);
+                client.check(
+                        partition.errorCode(),
+                        doing,
+                        null,
+                        Operation.DESCRIBE.onGroup(group.groupId()),
+                        Operation.DESCRIBE.onTopic(name));
                 if (partition.committedOffset() >= 0) {
                     offsets.put(new TopicPartition(name, partition.partitionIndex()), partition.committedOffset());
                 }

@@ -3,6 +3,7 @@ package io.flotilla.client.groups;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Fetcher;
@@ -167,7 +168,7 @@ public final class GroupMember implements GroupReader {
                     SyncGroupResponse.class,
                     REBALANCE_TIMEOUT_MS + client.timeoutMs());
             if (synced.errorCode() != ErrorCode.REBALANCE_IN_PROGRESS.code()) {
-                ClientException.check(synced.errorCode(), "joining group " + group, null);
+                client.check(synced.errorCode(), "joining group " + group, null, Operation.READ.onGroup(group));
                 begin(ConsumerProtocol.assignedPartitions(synced.assignment()));
                 joined = true;
             }
@@ -196,7 +197,7 @@ public final class GroupMember implements GroupReader {
             } else if (error == ErrorCode.UNKNOWN_MEMBER_ID && !memberId.isEmpty()) {
                 memberId = "";
             } else {
-                ClientException.check(response.errorCode(), "joining group " + group, null);
+                client.check(response.errorCode(), "joining group " + group, null, Operation.READ.onGroup(group));
                 return response;
             }
         }
@@ -249,10 +250,11 @@ public final class GroupMember implements GroupReader {
                 .generationId(generation)
                 .memberId(memberId)
                 .build();
-        ClientException.check(
+        client.check(
                 client.call(coordinator, request, HeartbeatResponse.class).errorCode(),
                 "heartbeat to group " + group,
-                null);
+                null,
+                Operation.READ.onGroup(group));
     }
 
     private void commitPositions() {
@@ -297,9 +299,10 @@ public final class GroupMember implements GroupReader {
                         LeaveGroupRequest.Member.builder().memberId(memberId).build()))
                 .build();
         memberId = "";
-        ClientException.check(
+        client.check(
                 client.call(coordinator, request, LeaveGroupResponse.class).errorCode(),
                 "leaving group " + group,
-                null);
+                null,
+                Operation.READ.onGroup(group));
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.client.groups;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.wire.frame.ErrorCode;
@@ -147,7 +148,7 @@ public final class Groups {
                         case GROUP_ID_NOT_FOUND -> "it does not exist; `flotilla group list` shows all groups";
                         default -> null;
                     };
-            ClientException.check(code, "deleting group " + id, detail);
+            client.check(code, "deleting group " + id, detail, Operation.DELETE.onGroup(id));
         });
     }
 }

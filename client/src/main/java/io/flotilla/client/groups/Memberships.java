@@ -1,6 +1,6 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group.Member;
@@ -145,11 +145,11 @@ record Memberships(KafkaClient client, int coordinator) {
     }
 
     /** UNSUPPORTED_VERSION means that the cluster has this type of group switched off. */
-    private static boolean exists(String group, short code, @Nullable String message) {
+    private boolean exists(String group, short code, @Nullable String message) {
         if (code == ErrorCode.GROUP_ID_NOT_FOUND.code() || code == ErrorCode.UNSUPPORTED_VERSION.code()) {
             return false;
         }
-        ClientException.check(code, "describing group " + group, message);
+        client.check(code, "describing group " + group, message, Operation.DESCRIBE.onGroup(group));
         return true;
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.client.groups;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Fetcher;
@@ -99,7 +100,11 @@ public final class ShareMember implements GroupReader {
         if (epoch != JOINING) {
             epoch = JOINING;
             ShareGroupHeartbeatResponse response = heartbeat(LEAVING);
-            ClientException.check(response.errorCode(), "leaving group " + group, response.errorMessage());
+            client.check(
+                    response.errorCode(),
+                    "leaving group " + group,
+                    response.errorMessage(),
+                    Operation.READ.onGroup(group));
         }
     }
 
@@ -130,7 +135,11 @@ public final class ShareMember implements GroupReader {
         if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.FENCED_MEMBER_EPOCH) {
             response = heartbeat(JOINING);
         }
-        ClientException.check(response.errorCode(), "joining share group " + group, response.errorMessage());
+        client.check(
+                response.errorCode(),
+                "joining share group " + group,
+                response.errorMessage(),
+                Operation.READ.onGroup(group));
         epoch = response.memberEpoch();
         if (response.assignment() != null) {
             assign(response.assignment());

@@ -1,6 +1,6 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
@@ -27,8 +27,11 @@ record ShareOffsets(KafkaClient client, int coordinator) {
         Map<String, Figures> figures = new HashMap<>();
         for (var group : client.call(coordinator, request, DescribeShareGroupOffsetsResponse.class)
                 .groups()) {
-            ClientException.check(
-                    group.errorCode(), "reading the offsets of group " + group.groupId(), group.errorMessage());
+            client.check(
+                    group.errorCode(),
+                    "reading the offsets of group " + group.groupId(),
+                    group.errorMessage(),
+                    Operation.DESCRIBE.onGroup(group.groupId()));
             figures.put(group.groupId(), figures(group));
         }
         return figures;
@@ -62,11 +65,15 @@ record ShareOffsets(KafkaClient client, int coordinator) {
         AlterShareGroupOffsetsResponse response =
                 client.call(coordinator, request, AlterShareGroupOffsetsResponse.class);
         String doing = "setting the offsets of group " + group;
-        ClientException.check(response.errorCode(), doing, response.errorMessage());
+        client.check(response.errorCode(), doing, response.errorMessage(), Operation.READ.onGroup(group));
         for (var topic : response.responses()) {
             topic.partitions()
-                    .forEach(
-                            partition -> ClientException.check(partition.errorCode(), doing, partition.errorMessage()));
+                    .forEach(partition -> client.check(
+                            partition.errorCode(),
+                            doing,
+                            partition.errorMessage(),
+                            Operation.READ.onGroup(group),
+                            Operation.READ.onTopic(topic.topicName())));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.FetchedBatches;
@@ -66,7 +66,11 @@ final class ShareSession {
                 .build();
         ShareFetchResponse response =
                 client.call(leader, request, ShareFetchResponse.class, waitMs + client.timeoutMs());
-        ClientException.check(response.errorCode(), "reading for share group " + group, response.errorMessage());
+        client.check(
+                response.errorCode(),
+                "reading for share group " + group,
+                response.errorMessage(),
+                Operation.READ.onGroup(group));
         epoch = sent + 1;
         collect(response, directory);
     }
@@ -81,8 +85,11 @@ final class ShareSession {
         }
         if (fetched.values().stream()
                 .allMatch(partition -> partition.acquiredRecords().isEmpty())) {
-            fetched.forEach((name, partition) ->
-                    ClientException.check(partition.errorCode(), "reading " + name, partition.errorMessage()));
+            fetched.forEach((name, partition) -> client.check(
+                    partition.errorCode(),
+                    "reading " + name,
+                    partition.errorMessage(),
+                    Operation.READ.onTopic(name.topic())));
         }
     }
 
@@ -144,12 +151,12 @@ final class ShareSession {
         delivered.clear();
         ShareAcknowledgeResponse response = client.call(leader, request, ShareAcknowledgeResponse.class);
         String doing = "accepting records for share group " + group;
-        ClientException.check(response.errorCode(), doing, response.errorMessage());
+        client.check(response.errorCode(), doing, response.errorMessage(), Operation.READ.onGroup(group));
         epoch = sent + 1;
         for (ShareAcknowledgeResponse.Topic topic : response.responses()) {
             topic.partitions()
-                    .forEach(
-                            partition -> ClientException.check(partition.errorCode(), doing, partition.errorMessage()));
+                    .forEach(partition -> client.check(
+                            partition.errorCode(), doing, partition.errorMessage(), Operation.READ.onGroup(group)));
         }
     }
 }

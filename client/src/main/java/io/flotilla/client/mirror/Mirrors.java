@@ -1,6 +1,7 @@
 package io.flotilla.client.mirror;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.HostPort;
@@ -83,7 +84,11 @@ public final class Mirrors {
                 dryRun);
         return client.retrying(() -> {
             AlterMirrorResponse response = client.call(request, AlterMirrorResponse.class);
-            ClientException.check(response.errorCode(), action.doing + " mirror link " + link, response.errorMessage());
+            client.check(
+                    response.errorCode(),
+                    action.doing + " mirror link " + link,
+                    response.errorMessage(),
+                    Operation.ALTER.onCluster());
             return response;
         });
     }
@@ -147,8 +152,12 @@ public final class Mirrors {
         }
     }
 
-    private static List<DescribeMirrorsResponse.Link> links(DescribeMirrorsResponse response) {
-        ClientException.check(response.errorCode(), "describing the mirror links", response.errorMessage());
+    private List<DescribeMirrorsResponse.Link> links(DescribeMirrorsResponse response) {
+        client.check(
+                response.errorCode(),
+                "describing the mirror links",
+                response.errorMessage(),
+                Operation.DESCRIBE.onCluster());
         return response.links();
     }
 

@@ -3,6 +3,7 @@ package io.flotilla.client.records;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Offsets;
@@ -181,7 +182,7 @@ public final class Fetcher {
                                     .formatted(partition, positions.get(partition))
                             + " --partition %d --offset N goes on after them".formatted(partition.partition()));
         }
-        ClientException.check(fetched.errorCode(), "reading " + partition, null);
+        client.check(fetched.errorCode(), "reading " + partition, null, Operation.READ.onTopic(partition.topic()));
     }
 
     private FetchRequest request(List<TopicPartition> partitions, int waitMs) {

@@ -1,6 +1,7 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
@@ -59,7 +60,7 @@ public final class Producer implements AutoCloseable {
                 InitProducerIdRequest.builder().transactionalId(null).build();
         InitProducerIdResponse response = client.retrying(() -> {
             InitProducerIdResponse answer = client.call(request, InitProducerIdResponse.class);
-            ClientException.check(answer.errorCode(), "asking for a producer id", null);
+            client.checkProducerId(answer.errorCode(), topicName);
             return answer;
         });
         producerId = response.producerId();
@@ -166,8 +167,11 @@ public final class Producer implements AutoCloseable {
                     .get(0);
             // A duplicate is what an earlier attempt wrote whose acknowledgement was lost.
             if (answer.errorCode() != ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code()) {
-                ClientException.check(
-                        answer.errorCode(), "writing to " + topicName + "-" + partition, answer.errorMessage());
+                client.check(
+                        answer.errorCode(),
+                        "writing to " + topicName + "-" + partition,
+                        answer.errorMessage(),
+                        Operation.WRITE.onTopic(topicName));
             }
         } catch (ClientException e) {
             if (e.retriable()) {

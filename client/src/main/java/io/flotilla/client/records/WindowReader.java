@@ -1,6 +1,7 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.ClippedFrame;
 import io.flotilla.client.connection.KafkaClient;
@@ -93,7 +94,7 @@ record WindowReader(
             // Retention was faster. The next page begins at the new start.
             throw ClientException.of(ErrorCode.OFFSET_NOT_AVAILABLE, doing, "offset " + offset + " was just deleted");
         }
-        ClientException.check(fetched.errorCode(), doing, null);
+        client.check(fetched.errorCode(), doing, null, Operation.READ.onTopic(partition.topic()));
         return fetched;
     }
 

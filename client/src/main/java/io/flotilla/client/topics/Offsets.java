@@ -3,6 +3,7 @@ package io.flotilla.client.topics;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.ListOffsetsRequest;
@@ -115,13 +116,14 @@ public final class Offsets {
         return client.call(leader, request, ListOffsetsResponse.class);
     }
 
-    private static void check(ListOffsetsResponse response) {
+    private void check(ListOffsetsResponse response) {
         for (ListOffsetsResponse.Topic topic : response.topics()) {
             for (ListOffsetsResponse.Partition partition : topic.partitions()) {
-                ClientException.check(
+                client.check(
                         partition.errorCode(),
                         "asking for offsets of " + topic.name() + "-" + partition.partitionIndex(),
-                        null);
+                        null,
+                        Operation.DESCRIBE.onTopic(topic.name()));
             }
         }
     }

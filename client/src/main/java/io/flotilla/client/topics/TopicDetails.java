@@ -3,6 +3,7 @@ package io.flotilla.client.topics;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public record TopicDetails(String name, UUID id, boolean internal, List<Partitio
      * @param end the offset after its last committed record
      * @param bytes the size of its largest replica on local disk
      * @param remoteBytes the size of its objects in the object store; also null if it is not tiered
+     * @param totalBytes the size of one copy of all its records; less than the sum of the other two while some records are in both places
      */
     public record Partition(
             int number,
@@ -30,7 +32,8 @@ public record TopicDetails(String name, UUID id, boolean internal, List<Partitio
             @Nullable Long start,
             @Nullable Long end,
             @Nullable Long bytes,
-            @Nullable Long remoteBytes) {}
+            @Nullable Long remoteBytes,
+            @Nullable Long totalBytes) {}
 
     /** The fewest replicas of any partition, because one that moves has more for a while. */
     public int replicationFactor() {
@@ -40,10 +43,29 @@ public record TopicDetails(String name, UUID id, boolean internal, List<Partitio
                 .orElse(0);
     }
 
-    /** The size of one copy of the partitions whose size is known; null if none is. */
+    /** Whether it keeps records in the object store. False also if the user may not describe the cluster. */
+    public boolean isTiered() {
+        return remoteBytes() != null;
+    }
+
+    /** The size of one copy on local disk, of the partitions whose size is known; null if none is. */
     public @Nullable Long bytes() {
+        return sum(Partition::bytes);
+    }
+
+    /** The size in the object store; null unless it {@link #isTiered}. */
+    public @Nullable Long remoteBytes() {
+        return sum(Partition::remoteBytes);
+    }
+
+    /** The size of one copy of all records, wherever they are; null if that of no partition is known. */
+    public @Nullable Long totalBytes() {
+        return sum(Partition::totalBytes);
+    }
+
+    private @Nullable Long sum(Function<Partition, @Nullable Long> size) {
         return partitions.stream()
-                .map(Partition::bytes)
+                .map(size)
                 .filter(Objects::nonNull)
                 .reduce(Long::sum)
                 .orElse(null);

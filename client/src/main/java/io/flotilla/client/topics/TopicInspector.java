@@ -3,6 +3,7 @@ package io.flotilla.client.topics;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import io.flotilla.wire.message.DescribeRemoteRequest;
@@ -22,6 +23,7 @@ final class TopicInspector {
     private final Map<TopicPartition, Long> ends;
     private final Map<TopicPartition, Long> sizes = new HashMap<>();
     private final Map<TopicPartition, Long> remoteSizes = new HashMap<>();
+    private final Map<TopicPartition, Long> tieredTotals = new HashMap<>();
 
     private TopicInspector(
             KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
@@ -37,7 +39,12 @@ final class TopicInspector {
         for (MetadataResponse.Broker broker :
                 client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
             try {
-                addSizes(client.call(broker.nodeId(), request, DescribeLogDirsResponse.class));
+                DescribeLogDirsResponse local = client.call(broker.nodeId(), request, DescribeLogDirsResponse.class);
+                if (local.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
+                    // Each further request would be another denial in an audit log.
+                    break;
+                }
+                addSizes(local);
                 addRemoteSizes(client.call(broker.nodeId(), remote, DescribeRemoteResponse.class), directory);
             } catch (ClientException e) {
                 if (!e.retriable()) {
@@ -68,9 +75,12 @@ final class TopicInspector {
 
     private void addRemoteSizes(DescribeRemoteResponse response, TopicDirectory directory) {
         for (var partition : response.partitions()) {
-            remoteSizes.put(
-                    new TopicPartition(directory.name("", partition.topicId()), partition.partition()),
-                    partition.bytes());
+            TopicPartition name = new TopicPartition(directory.name("", partition.topicId()), partition.partition());
+            remoteSizes.merge(name, partition.bytes(), Math::max);
+            long total = partition.localOnlyBytes() < 0
+                    ? Math.max(partition.bytes(), sizes.getOrDefault(name, 0L))
+                    : partition.bytes() + partition.localOnlyBytes();
+            tieredTotals.merge(name, total, Math::max);
         }
     }
 
@@ -92,6 +102,7 @@ final class TopicInspector {
                 starts.get(name),
                 ends.get(name),
                 sizes.get(name),
-                remoteSizes.get(name));
+                remoteSizes.get(name),
+                tieredTotals.containsKey(name) ? tieredTotals.get(name) : sizes.get(name));
     }
 }

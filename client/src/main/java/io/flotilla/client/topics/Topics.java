@@ -1,6 +1,7 @@
 package io.flotilla.client.topics;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
@@ -56,7 +57,11 @@ public final class Topics {
         return client.retrying(() -> {
             CreateTopicsResponse.Topic created =
                     client.call(request, CreateTopicsResponse.class).topics().get(0);
-            ClientException.check(created.errorCode(), "creating topic " + name, created.errorMessage());
+            client.check(
+                    created.errorCode(),
+                    "creating topic " + name,
+                    created.errorMessage(),
+                    Operation.CREATE.onTopic(name));
             return created;
         });
     }
@@ -71,7 +76,11 @@ public final class Topics {
         client.retrying(() -> {
             DeleteTopicsResponse.Topic deleted =
                     client.call(request, DeleteTopicsResponse.class).responses().get(0);
-            ClientException.check(deleted.errorCode(), "deleting topic " + name, deleted.errorMessage());
+            client.check(
+                    deleted.errorCode(),
+                    "deleting topic " + name,
+                    deleted.errorMessage(),
+                    Operation.DELETE.onTopic(name));
             return null;
         });
     }
@@ -95,7 +104,7 @@ public final class Topics {
             MetadataResponse.Topic topic =
                     client.metadata(List.of(name), false).topics().get(0);
             if (topic.errorCode() != ErrorCode.LEADER_NOT_AVAILABLE.code()) {
-                KafkaClient.checkTopic(topic.errorCode(), name);
+                client.checkTopic(topic.errorCode(), name);
             }
             return topic;
         });

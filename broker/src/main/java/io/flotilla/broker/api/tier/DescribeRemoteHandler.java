@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** DescribeRemote (32073): whether this broker reaches the object store, and how much the partitions that it leads have there. */
+/** DescribeRemote (32073): whether this broker reaches the object store, and how much its partitions have there. */
 public final class DescribeRemoteHandler implements Handler<DescribeRemoteRequest, DescribeRemoteResponse> {
     private final RemoteCalls store;
     private final Replicas replicas;
@@ -52,11 +52,11 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
     @Override
     public CompletableFuture<DescribeRemoteResponse> handle(RequestContext context, DescribeRemoteRequest request) {
         Set<UUID> topics = new HashSet<>(request.topicIds());
-        List<Replica> led = replicas.all().stream()
-                .filter(replica -> topics.contains(replica.id().topicId()) && replica.isLeading() && replica.isTiered())
+        List<Replica> tiered = replicas.all().stream()
+                .filter(replica -> topics.contains(replica.id().topicId()) && replica.isServing() && replica.isTiered())
                 .toList();
         return PartitionCalls.gather(
-                        led, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
+                        tiered, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
                 .thenApply(partitions -> DescribeRemoteResponse.builder()
                         .problem(store.problem())
                         .partitions(partitions)
@@ -64,10 +64,16 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
     }
 
     private static Partition describe(Replica replica) {
+        long uploaded = replica.log().manifest().endOffset();
+        long localOnlyBytes = replica.log().tiering().pieces().stream()
+                .filter(piece -> piece.nextOffset() > uploaded)
+                .mapToLong(piece -> piece.sizeInBytes())
+                .sum();
         return new Partition(
                 replica.id().topicId(),
                 replica.id().partition(),
-                replica.log().manifest().sizeInBytes());
+                replica.log().manifest().sizeInBytes(),
+                localOnlyBytes);
     }
 
     @Override

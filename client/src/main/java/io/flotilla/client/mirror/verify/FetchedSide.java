@@ -2,6 +2,7 @@ package io.flotilla.client.mirror.verify;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
@@ -58,7 +59,7 @@ final class FetchedSide implements Side {
                 .get(0)
                 .partitions()
                 .get(0);
-        ClientException.check(answer.errorCode(), doing, null);
+        client.check(answer.errorCode(), doing, null, Operation.READ.onTopic(partition.topic()));
         return answer.offset();
     }
 
@@ -73,13 +74,13 @@ final class FetchedSide implements Side {
                 leader,
                 RecordDigests.fetch(partition.topic(), topicId, partition.partition(), offset),
                 FetchResponse.class);
-        ClientException.check(response.errorCode(), doing, null);
+        client.check(response.errorCode(), doing, null, Operation.READ.onTopic(partition.topic()));
         for (FetchResponse.Topic topic : response.responses()) {
             for (FetchResponse.Partition fetched : topic.partitions()) {
                 if (fetched.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
                     return Optional.empty();
                 }
-                ClientException.check(fetched.errorCode(), doing, null);
+                client.check(fetched.errorCode(), doing, null, Operation.READ.onTopic(partition.topic()));
                 Page page = digest(fetched, offset);
                 if (page.nextOffset() > offset) {
                     return Optional.of(page);

@@ -1,6 +1,7 @@
 package io.flotilla.client.mirror.verify;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.fetched.RecordDigests.Page;
@@ -76,7 +77,13 @@ final class LeaderDigests {
             if (offset != BOUNDS && answer.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
                 return answer;
             }
-            ClientException.check(answer.errorCode(), doing, answer.errorMessage());
+            leaders.client()
+                    .check(
+                            answer.errorCode(),
+                            doing,
+                            answer.errorMessage(),
+                            Operation.DESCRIBE.onCluster(),
+                            Operation.READ.onTopic(partition.topic()));
             if (offset != BOUNDS && answer.pauseMs() == 0 && answer.nextOffset() <= offset) {
                 throw ClientException.of(
                         ErrorCode.REQUEST_TIMED_OUT, doing, "it sends no records from offset " + offset);

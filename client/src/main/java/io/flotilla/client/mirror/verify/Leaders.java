@@ -1,6 +1,7 @@
 package io.flotilla.client.mirror.verify;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
@@ -43,7 +44,7 @@ final class Leaders {
     private TopicDirectory lookUp() {
         List<MetadataResponse.Topic> topics =
                 client.metadata(List.of(topic), false).topics();
-        ClientException.check(topics.get(0).errorCode(), "looking for topic " + topic, null);
+        client.check(topics.get(0).errorCode(), "looking for topic " + topic, null, Operation.READ.onTopic(topic));
         return new TopicDirectory(topics);
     }
 }
