@@ -63,7 +63,7 @@ final class ConfigChanges {
                 request.resources(),
                 request.validateOnly(),
                 ConfigChanges::resource,
-                ConfigChanges::replacement,
+                this::replacement,
                 AlterConfigsResponse.Resource::new,
                 results -> new AlterConfigsResponse(0, results));
     }
@@ -131,6 +131,7 @@ final class ConfigChanges {
                 }
                 default -> ConfigRules.checkBroker(after);
             }
+            ProtectionRules.check(after, state.features);
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
             if (!validateOnly) {
@@ -213,7 +214,7 @@ final class ConfigChanges {
         return configs == null ? new TreeMap<>() : configs;
     }
 
-    private static SortedMap<String, String> replacement(AlterConfigsRequest.Resource asked) {
+    private SortedMap<String, String> replacement(AlterConfigsRequest.Resource asked) {
         Set<String> repeated = Duplicates.in(asked.configs(), AlterConfigsRequest.Config::name);
         if (!repeated.isEmpty()) {
             throw Duplicates.refusal("configuration " + repeated);
@@ -221,6 +222,9 @@ final class ConfigChanges {
         SortedMap<String, String> wanted = new TreeMap<>();
         for (AlterConfigsRequest.Config entry : asked.configs()) {
             wanted.put(entry.name(), given(entry.name(), entry.value()));
+        }
+        if (asked.resourceType() == ConfigResource.TOPIC) {
+            ProtectionRules.keep(current(resource(asked)), wanted);
         }
         return wanted;
     }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 
@@ -26,5 +27,15 @@ final class Refusal extends RuntimeException {
 
     short code() {
         return error.code();
+    }
+
+    /** Refuses a setting that brokers of an older format would ignore. */
+    static void unlessFormat(String setting, int format, FeatureLevels features) {
+        if (features.formatVersion() < format) {
+            throw new Refusal(
+                    ErrorCode.INVALID_CONFIG,
+                    "%s needs flotilla.version %d, and the cluster is at %d. Upgrade every broker, and raise the feature levels"
+                            .formatted(setting, format, features.formatVersion()));
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
@@ -114,6 +115,9 @@ final class TopicDeletion {
         if (SchemasTopic.isReserved(topic, state.featureSupport.values())
                 && (mirror == null || !mirror.stage().copies())) {
             throw new Refusal(ErrorCode.POLICY_VIOLATION, SchemasTopic.RESERVED + ", and cannot be deleted");
+        }
+        if (DeletionProtection.isOn(topic.configs())) {
+            throw new Refusal(ErrorCode.POLICY_VIOLATION, DeletionProtection.refusal(topic.name()));
         }
         return topic;
     }

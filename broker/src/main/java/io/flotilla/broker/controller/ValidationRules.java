@@ -26,13 +26,9 @@ final class ValidationRules {
     }
 
     void check(Map<String, String> configs) {
-        int format = state.features.formatVersion();
         for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
-            if (format < FORMAT_VERSION && configs.containsKey(property.name())) {
-                throw new Refusal(
-                        ErrorCode.INVALID_CONFIG,
-                        "%s needs flotilla.version %d, and the cluster is at %d. Upgrade every broker, and raise the feature levels"
-                                .formatted(property.name(), FORMAT_VERSION, format));
+            if (configs.containsKey(property.name())) {
+                Refusal.unlessFormat(property.name(), FORMAT_VERSION, state.features);
             }
         }
         if (SchemaValidation.of(configs, layers).isOn() && TopicProperties.DEAD_LETTERS.value(configs, layers)) {

@@ -15,6 +15,7 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
 import io.flotilla.broker.validation.CheckedAppends;
 import java.util.List;
@@ -58,7 +59,9 @@ public final class RecordsComponent implements Component {
                         clock),
                 new ListOffsetsHandler(partitions),
                 new OffsetForLeaderEpochHandler(partitions),
-                new DeleteRecordsHandler(partitions, clock),
+                // Stale metadata could lack a protection that was just acknowledged.
+                UpToDateHandler.orLeaderNotAvailable(
+                        new DeleteRecordsHandler(partitions, clock), parts.assignments()::refreshed),
                 new DescribeProducersHandler(partitions));
     }
 }

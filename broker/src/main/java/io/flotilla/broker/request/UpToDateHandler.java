@@ -23,6 +23,7 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
     private final Supplier<CompletableFuture<Void>> refreshed;
     private final BiPredicate<RequestContext, Q> which;
     private final BiPredicate<RequestContext, Q> strict;
+    private final ErrorCode whenStale;
     private final LongTasks answers = new LongTasks();
 
     /**
@@ -50,6 +51,23 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
             Supplier<CompletableFuture<Void>> refreshed,
             BiPredicate<RequestContext, Q> which,
             BiPredicate<RequestContext, Q> strict) {
+        this(handler, refreshed, which, strict, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    /** For a partition leader's API that must never act on stale metadata. The client retries after LEADER_NOT_AVAILABLE. */
+    public static <Q extends ApiMessage, R extends ApiMessage> Handler<Q, R> orLeaderNotAvailable(
+            Handler<Q, R> handler, Supplier<CompletableFuture<Void>> refreshed) {
+        BiPredicate<RequestContext, Q> all = (context, request) -> true;
+        return new UpToDateHandler<>(handler, refreshed, all, all, ErrorCode.LEADER_NOT_AVAILABLE);
+    }
+
+    private UpToDateHandler(
+            Handler<Q, R> handler,
+            Supplier<CompletableFuture<Void>> refreshed,
+            BiPredicate<RequestContext, Q> which,
+            BiPredicate<RequestContext, Q> strict,
+            ErrorCode whenStale) {
+        this.whenStale = whenStale;
         this.strict = strict;
         this.handler = handler;
         this.refreshed = refreshed;
@@ -81,8 +99,8 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
                 .handle((nothing, failure) -> failure != null)
                 .thenComposeAsync(
                         stale -> stale && strict.test(context, request)
-                                ? CompletableFuture.failedFuture(new ApiException(
-                                        ErrorCode.COORDINATOR_NOT_AVAILABLE, "This broker cannot get current metadata"))
+                                ? CompletableFuture.failedFuture(
+                                        new ApiException(whenStale, "This broker cannot get current metadata"))
                                 : handler.handle(context, request),
                         answers.on(context.loop()));
     }

@@ -67,13 +67,29 @@ public final class Trim {
         for (var topic :
                 client.call(leader, request, DeleteRecordsResponse.class).topics()) {
             for (var partition : topic.partitions()) {
-                boolean compacted = partition.errorCode() == ErrorCode.POLICY_VIOLATION.code();
+                boolean forbidden = partition.errorCode() == ErrorCode.POLICY_VIOLATION.code();
                 client.check(
                         partition.errorCode(),
                         "trimming " + topic.name() + "-" + partition.partitionIndex(),
-                        compacted ? "the topic's cleanup.policy must include delete" : null,
+                        forbidden ? whyForbidden(topic.name()) : null,
                         Operation.DELETE.onTopic(topic.name()));
             }
+        }
+    }
+
+    /** The response has no message, and one code for both causes. */
+    private String whyForbidden(String topic) {
+        String compacted = "the topic's cleanup.policy must include delete";
+        String lift = "`flotilla topic alter " + topic + " -c deletion.protection=false` lifts the protection";
+        try {
+            boolean isProtected = new Configs(client)
+                    .describe(Configs.Resource.TOPIC, topic).stream()
+                            .anyMatch(setting -> setting.name().equals("deletion.protection")
+                                    && Boolean.parseBoolean(
+                                            String.valueOf(setting.value()).trim()));
+            return isProtected ? "the topic is protected against deletion; " + lift : compacted;
+        } catch (ClientException e) {
+            return compacted + ", and the topic must not be protected against deletion; " + lift;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -61,6 +62,8 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
         ErrorCode refusal = found.error();
         if (topic != null && (topic.internal() || partitions.image().isReserved(topic))) {
             refusal = ErrorCode.INVALID_TOPIC_EXCEPTION;
+        } else if (topic != null && DeletionProtection.isOn(topic.configs())) {
+            refusal = ErrorCode.POLICY_VIOLATION;
         } else if (refusal == ErrorCode.NONE && isOnlyCompacted(found.replica().config())) {
             refusal = ErrorCode.POLICY_VIOLATION;
         }

@@ -293,6 +293,7 @@ public final class BrokerProperties {
                     List.of(
                             AUTO_CREATE_TOPICS,
                             DELETE_TOPICS,
+                            LogProperties.DEFAULT_DELETION_PROTECTION,
                             NUM_PARTITIONS,
                             DEFAULT_REPLICATION_FACTOR,
                             ReplicationProperties.EVEN_FACTOR_POLICY,

@@ -135,6 +135,12 @@ public final class LogProperties {
                     + " majority of a partition's machines lose power at a time, its newest records can be lost."
                     + " Never done with the cluster's metadata.");
 
+    public static final Property<Boolean> DEFAULT_DELETION_PROTECTION = Property.bool("default.deletion.protection")
+            .byDefault("false")
+            .changeable()
+            .doc(
+                    "Set `deletion.protection=true` on new topics, except internal topics and Kafka Streams' repartition topics.");
+
     public static final Property<Integer> PRODUCER_ID_EXPIRATION_MS = Property.integer("producer.id.expiration.ms")
             .range(1, INT_MAX)
             .byDefault("86400000")

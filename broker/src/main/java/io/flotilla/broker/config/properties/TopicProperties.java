@@ -59,6 +59,12 @@ public final class TopicProperties {
                             + " -1: no limit."),
             as(LogProperties.LOG_RETENTION_BYTES));
 
+    public static final TopicProperty<Boolean> DELETION_PROTECTION = effective(
+            bool("deletion.protection")
+                    .byDefault("false")
+                    .doc(
+                            "Refuse to delete or trim the topic. Retention and compaction still apply; see [protection](../operate/apply.md#deletion-protection)."));
+
     // Compaction
 
     public static final TopicProperty<Long> DELETE_RETENTION_MS = effective(
@@ -336,6 +342,7 @@ public final class TopicProperties {
             CLEANUP_POLICY,
             RETENTION_MS,
             RETENTION_BYTES,
+            DELETION_PROTECTION,
             DELETE_RETENTION_MS,
             MIN_CLEANABLE_DIRTY_RATIO,
             MIN_COMPACTION_LAG_MS,

@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.rules;
 
+import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.SchemaValidation;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
@@ -74,6 +75,11 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
                 .removeIf(name -> isFollowed(name)
                         && refused.stream().noneMatch(setting -> setting.name().equals(name)));
         wanted.putAll(copied);
+        // The link adds protection where the operator has not decided, and never lifts it.
+        String protection = current.get(DeletionProtection.NAME);
+        if (protection != null) {
+            wanted.put(DeletionProtection.NAME, protection);
+        }
         return wanted;
     }
 
@@ -81,6 +87,7 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
         TopicProperty<?> property = TopicProperties.find(name);
         return property != null
                 && property.inEffect()
+                && !name.equals(DeletionProtection.NAME)
                 && !TIERING.contains(name)
                 && !DURABILITY.contains(name)
                 && !VALIDATION.contains(name)
@@ -107,6 +114,9 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
                     value,
                     "validation needs the schemas in this cluster's registry",
                     "bring the schemas, and set it on the mirror before you promote it"));
+        } else if (name.equals(DeletionProtection.NAME) && !DeletionProtection.isOn(Map.of(name, value))) {
+            ignored.add(
+                    new Skipped(name, value, "a link never lifts protection", "set it on the mirror if you want it"));
         } else if (!property.inEffect()) {
             ignored.add(new Skipped(name, value, "it has no effect in Flotilla", "nothing to do"));
         } else {

@@ -41,7 +41,8 @@ class TopicPropertiesTest {
             kafkas.add(field.get(null));
         }
         assertThat(TopicProperties.all().keySet())
-                .filteredOn(name -> !List.of("write.caching", "follower.read", "schema.validation.mode")
+                .filteredOn(name -> !List.of(
+                                "write.caching", "follower.read", "schema.validation.mode", "deletion.protection")
                         .contains(name))
                 .filteredOn(name -> !name.startsWith("confluent."))
                 .filteredOn(name -> !name.endsWith(".throttled.replicas")) // Kafka's, though not its clients'

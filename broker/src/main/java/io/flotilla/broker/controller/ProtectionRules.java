@@ -1,0 +1,49 @@
+package io.flotilla.broker.controller;
+
+import io.flotilla.broker.config.DeletionProtection;
+import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.TopicNames;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Which topics get and keep {@link DeletionProtection}. */
+@NullMarked
+final class ProtectionRules {
+    /** An older broker would delete the topic. */
+    private static final int FORMAT_VERSION = 4;
+
+    /** Kafka Streams gives these topics endless retention and trims them itself, so protection would fill the disks. */
+    private static final List<String> REPARTITION_SUFFIXES =
+            List.of("-repartition", "-subscription-registration-topic", "-subscription-response-topic");
+
+    private ProtectionRules() {}
+
+    /** Throws {@link Refusal} if the settings of a topic or broker name protection before every broker enforces it. */
+    static void check(Map<String, String> configs, FeatureLevels features) {
+        for (String name : List.of(DeletionProtection.NAME, LogProperties.DEFAULT_DELETION_PROTECTION.name())) {
+            if (configs.containsKey(name)) {
+                Refusal.unlessFormat(name, FORMAT_VERSION, features);
+            }
+        }
+    }
+
+    /** Adds the cluster's default to the settings of a new topic. */
+    static void addDefault(String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
+        if (layers.value(LogProperties.DEFAULT_DELETION_PROTECTION)
+                && features.formatVersion() >= FORMAT_VERSION
+                && !TopicNames.isInternal(topic)
+                && REPARTITION_SUFFIXES.stream().noneMatch(topic::endsWith)) {
+            configs.putIfAbsent(DeletionProtection.NAME, "true");
+        }
+    }
+
+    /** Keeps the protection in settings that replace all of a topic's, since their author may not know of it. */
+    static void keep(Map<String, String> before, Map<String, String> replacement) {
+        if (DeletionProtection.isOn(before)) {
+            replacement.putIfAbsent(DeletionProtection.NAME, "true");
+        }
+    }
+}
