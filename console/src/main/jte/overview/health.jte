@@ -18,8 +18,8 @@
         <span class="badge ${ClusterSummary.tone(finding)}">${finding.severity().name().toLowerCase(java.util.Locale.ROOT)}</span>
         <div>
           <h3>${finding.message()}</h3>
-          @if(!finding.kind().advice().isEmpty() && !finding.kind().advice().contains("partition explain"))
-            <p class="muted">@template.ui.prose(text = finding.kind().advice())</p>
+          @if(!finding.advice().isEmpty() && !finding.advice().contains("partition explain"))
+            <p class="muted">@template.ui.prose(text = finding.advice())</p>
           @endif
           @if(shown > 0)
             <p class="row muted">Explain

@@ -57,3 +57,4 @@ response
     txnProducerEpoch int16    = -1 tag 2
     txnFirstOffset   int64    = -1 tag 3
     txnAgeMs         int64    = -1 tag 4
+    storeProblem     string?  = null tag 5   # why the broker cannot use the object store, if the partition is tiered

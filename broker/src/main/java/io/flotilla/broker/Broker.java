@@ -39,6 +39,7 @@ import io.flotilla.broker.features.TierComponent;
 import io.flotilla.broker.features.TransactionComponent;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metrics.Health;
@@ -107,12 +108,7 @@ public final class Broker {
         this.components = new Components(components(controller, authentication, optional), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
         this.addresses = new PeerAddresses(config, parts.peers(), parts.metadata(), parts.incarnation());
-        this.registration = new Registration(
-                config,
-                parts,
-                addresses,
-                components.servesSchemas(),
-                why -> giveUp("The cluster refused its registration: " + why));
+        this.registration = new Registration(config, parts, addresses, components.servesSchemas(), this::refused);
         this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
         parts.install(components);
@@ -259,6 +255,17 @@ public final class Broker {
                             + " install that here too. The data of this broker is unharmed");
         } else if (readiness.isRegistered()) {
             registration.look();
+        }
+    }
+
+    /** The end of a decommission is no error, but a start after it is one. */
+    private void refused(String why) {
+        if (readiness.isRegistered()
+                && BalanceState.decommissioned(config.nodeId()).equals(why)) {
+            LOG.info("{}", why);
+            stop();
+        } else {
+            giveUp("The cluster refused its registration: " + why);
         }
     }
 

@@ -77,7 +77,11 @@ class OperatorCommandsTest extends CommandFixture {
         prints(2, "cluster health --can-stop 9", "the brokers are [1, 2, 3]");
 
         brokers.get(2).shutdown();
-        awaitHealth(3, "Broker 3 (" + addresses.get(2) + ") is down", "Under-replicated: 7 partitions");
+        awaitHealth(
+                3,
+                "Broker 3 (" + addresses.get(2) + ") is down",
+                "Under-replicated: 6 partitions and the cluster metadata",
+                "add a broker first");
         prints(3, "cluster health --can-stop 2", "Do not stop broker 2 now: 7 partitions");
         JsonNode health = json(3, "cluster health");
         assertThat(health.get("status").asText()).isEqualTo("degraded");

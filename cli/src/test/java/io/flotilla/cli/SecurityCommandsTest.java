@@ -76,6 +76,7 @@ class SecurityCommandsTest extends CommandFixture {
         users();
         acls();
         quotas();
+        denialsNameWhatGrantsTheRight();
     }
 
     private void failuresNameTheirCause() throws IOException {
@@ -120,6 +121,29 @@ class SecurityCommandsTest extends CommandFixture {
         fails("the password is wrong", "topic list", login("bob", "first"));
         prints("Deleted user bob", "user delete bob");
         fails("there is no user bob", "user delete bob");
+    }
+
+    private void denialsNameWhatGrantsTheRight() throws IOException {
+        prints("Created", "user create eve --password-file " + Files.writeString(dir.resolve("password"), "eve"));
+        prints("Created", "topic create sales -p 1");
+        String eve = login("eve", "eve");
+        fails("User:eve lacks WRITE on topic sales", "produce sales", eve);
+        grantWhatIsMissing("READ on topic sales", "consume sales --from-beginning --until-end", eve);
+        fails("User:eve lacks WRITE on topic sales", "produce sales", eve);
+        assertThat(err()).doesNotContain("producer id");
+        fails("User:eve lacks READ on group g", "consume sales --group g", eve);
+        prints("PARTITION", "topic describe sales", eve);
+        assertThat(err()).contains("the settings are left out");
+        grantWhatIsMissing("DESCRIBE_CONFIGS on topic sales", "topic describe sales --settings", eve);
+        grantWhatIsMissing("DESCRIBE on the cluster", "user list", eve);
+        grantWhatIsMissing("DELETE on topic sales", "topic delete sales", eve);
+    }
+
+    /** Runs the command that the denial offers, after which the denied one works. */
+    private void grantWhatIsMissing(String right, String command, String login) {
+        fails(" lacks " + right, command, login);
+        prints("ALLOW", err().split("`", -1)[1].substring("flotilla ".length()));
+        assertThat(run(command, login)).as(err()).isZero();
     }
 
     private void acls() throws IOException {

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.listeners.Endpoint;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.Disks;
 import io.flotilla.broker.metadata.FeatureSupport;
@@ -173,10 +174,7 @@ final class BrokerRegistration {
                             .formatted(id, configured, givenClusterId(request)));
         }
         if (!state.brokers.containsKey(id) && state.balance.isLeaving(id) && request.clusterId() != null) {
-            throw new Refusal(
-                    ErrorCode.INVALID_REGISTRATION,
-                    "Broker %d has been decommissioned, and other brokers hold all its data. To add it again, start it with empty log.dirs"
-                            .formatted(id));
+            throw new Refusal(ErrorCode.INVALID_REGISTRATION, BalanceState.decommissioned(id));
         }
         checkLevels(id, FeatureSupport.of(request));
         Long known = state.incarnations.get(id);

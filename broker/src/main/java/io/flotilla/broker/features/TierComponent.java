@@ -77,7 +77,8 @@ public final class TierComponent implements Component {
                 environment.scheduler().pool("flotilla-upload", parts.config().get(UploadProperties.THREADS));
         return new TierServices(
                 environment,
-                new StoreCalls(store, threads, metrics),
+                new StoreCalls(
+                        store, threads, metrics, parts.shards().storeHealth().orElseThrow()),
                 TierSettings.of(parts.config()),
                 metrics,
                 new LogThrottle(environment.clock()));

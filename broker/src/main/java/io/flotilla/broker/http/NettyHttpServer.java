@@ -1,5 +1,6 @@
 package io.flotilla.broker.http;
 
+import io.flotilla.broker.net.NetworkErrors;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -70,9 +71,7 @@ final class NettyHttpServer {
         if (!bound.isSuccess()) {
             thread.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS);
             throw new IOException(
-                    address.isUnresolved()
-                            ? "there is no host of that name"
-                            : bound.cause().getMessage(),
+                    address.isUnresolved() ? "there is no host of that name" : NetworkErrors.describe(bound.cause()),
                     bound.cause());
         }
         this.listener = bound.channel();

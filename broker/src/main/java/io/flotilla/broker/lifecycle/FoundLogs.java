@@ -2,6 +2,7 @@ package io.flotilla.broker.lifecycle;
 
 import static io.flotilla.raft.core.HardState.FORGOTTEN;
 
+import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -39,6 +40,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class FoundLogs {
     private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
+    private static final LogBursts.Kind DELETIONS =
+            new LogBursts.Kind(LOG, "Deleted {} more replicas of deleted topics or moved partitions");
 
     /** Why a log that the metadata assigns elsewhere is set aside, and not deleted. */
     static final String MAY_HAVE_MOVED_HERE =
@@ -48,6 +51,7 @@ public final class FoundLogs {
     private final LogDirectories directories;
     private final MetadataImage image;
     private final boolean mayHaveKnownMore;
+    private final LogBursts logBursts;
     /** Directories that were away, with the record in which they had come when they were last used. */
     private final Map<LogDirectory, Long> returned = new LinkedHashMap<>();
 
@@ -55,11 +59,17 @@ public final class FoundLogs {
      * @param image newer than this broker's registration
      * @param mayHaveKnownMore whether what this broker went by last may have been newer: after an unsafe recovery the cluster goes on with less
      */
-    FoundLogs(int nodeId, LogDirectories directories, MetadataImage image, boolean mayHaveKnownMore) {
+    FoundLogs(
+            int nodeId,
+            LogDirectories directories,
+            MetadataImage image,
+            boolean mayHaveKnownMore,
+            LogBursts logBursts) {
         this.nodeId = nodeId;
         this.directories = directories;
         this.image = image;
         this.mayHaveKnownMore = mayHaveKnownMore;
+        this.logBursts = logBursts;
     }
 
     /** @throws UncheckedIOException when it cannot be told now what becomes of them, because no files can be opened */
@@ -147,9 +157,9 @@ public final class FoundLogs {
     }
 
     /** A full disk is to keep no broker from starting. */
-    private static void deleteIfThereIsRoom(LogDirectory directory, LogId found, String why) {
+    private void deleteIfThereIsRoom(LogDirectory directory, LogId found, String why) {
         try {
-            delete(directory, found, why);
+            delete(directory, found, why, logBursts);
         } catch (UncheckedIOException e) {
             if (!(e.getCause() instanceof NoSpaceException)) {
                 throw e;
@@ -168,10 +178,10 @@ public final class FoundLogs {
     }
 
     /** @throws UncheckedIOException when that has not come to its end, because no files can be opened or there is no room */
-    static void delete(LogDirectory directory, LogId logId, String why) {
+    static void delete(LogDirectory directory, LogId logId, String why, LogBursts logBursts) {
         try {
             directory.logs().delete(logId);
-            LOG.info("{} deleted: {}", logId.directoryName(), why);
+            logBursts.log(DELETIONS, "{} deleted: {}", logId.directoryName(), why);
         } catch (ShortageException e) {
             throw new UncheckedIOException(e);
         } catch (IOException e) {
@@ -288,7 +298,7 @@ public final class FoundLogs {
         for (Copy other : copies) {
             String why = "the replica is in " + newest.directory().path() + " now";
             if (other != newest && isMereCopy(other, copies)) {
-                delete(other.directory(), log, why);
+                delete(other.directory(), log, why, logBursts);
             }
             // Also what could not be deleted: if that fails too, the directory has failed, and nobody opens it there.
             if (other != newest && other.directory().logs().contains(log)) {

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.lifecycle.OpeningQueue.Priority;
 import io.flotilla.broker.lifecycle.ReplicaSlots.Slot;
@@ -157,7 +158,7 @@ public final class Replicas {
      */
     public CompletableFuture<Void> settle(MetadataImage image) {
         deletedUntil = metadataOpening.isNew() ? image.registeredAt(nodeId) : -1;
-        FoundLogs found = new FoundLogs(nodeId, directories, image, metadataOpening.mayHaveKnownMore());
+        FoundLogs found = new FoundLogs(nodeId, directories, image, metadataOpening.mayHaveKnownMore(), logBursts());
         return CompletableFuture.runAsync(found::settle, scheduler.blocking()).thenRunAsync(() -> {}, loop);
     }
 
@@ -378,7 +379,7 @@ public final class Replicas {
     private void remove(PartitionId id, Slot slot, String why) {
         slots.vacate(id, slot, Replica::discard, () -> {
             LogDirectory holding = directories.holding(slot.logId());
-            FoundLogs.delete(holding == null ? slot.directory() : holding, slot.logId(), why);
+            FoundLogs.delete(holding == null ? slot.directory() : holding, slot.logId(), why, logBursts());
             obstacles.remove(id);
         });
     }
@@ -467,6 +468,11 @@ public final class Replicas {
 
     private WantedReplica wanted(PartitionId id, AtomicBoolean isWanted) {
         return new WantedReplica(nodeId, id, isWanted, wanted, opener.assignments(), obstacles);
+    }
+
+    /** For log lines that come once for each replica. */
+    public LogBursts logBursts() {
+        return opener.shards().logBursts();
     }
 
     /** Whether every replica wanted so far is open, or known to be damaged; on the loop. */

@@ -1,6 +1,7 @@
 package io.flotilla.broker.logdir;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.Retry;
 import io.flotilla.broker.replica.Replica;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaMove {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaMove.class);
+    private static final LogBursts.Kind MOVES =
+            new LogBursts.Kind(LOG, "Moved {} more replicas between log directories");
 
     /** With at most so many bytes left to copy, the replica is closed for the rest. */
     private static final long LITTLE_BYTES = 4L << 20;
@@ -226,7 +229,8 @@ final class ReplicaMove {
                 .whenCompleteAsync(
                         (nothing, failure) -> {
                             if (failure == null) {
-                                LOG.info("{}: moved from {} to {}", replica.name(), from.path(), to.path());
+                                replicas.logBursts()
+                                        .log(MOVES, "{}: moved from {} to {}", replica.name(), from.path(), to.path());
                                 done.complete(Outcome.MOVED);
                                 looks = 0;
                                 tellOfDamage();

@@ -1,6 +1,7 @@
 package io.flotilla.broker.membership;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.membership.Membership.Step;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.core.ChangeResult;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
+    private static final LogBursts.Kind CHANGES =
+            new LogBursts.Kind(LOG, "Partitions led here changed their members {} more times");
 
     /** How often an unfinished change is looked at where nothing else tells that it can go on. */
     private static final long LOOK_MS = 200;
@@ -34,6 +37,7 @@ public final class Reconciler {
     private final String name;
     private final EventLoop loop;
     private final Assignments assignments;
+    private final LogBursts logBursts;
     private final PartitionId partition;
     private RaftGroup group;
     private Goal goal;
@@ -48,11 +52,13 @@ public final class Reconciler {
 
     private volatile Membership membership = Membership.UNKNOWN;
 
-    public Reconciler(PartitionId partition, String name, EventLoop loop, Assignments assignments) {
+    public Reconciler(
+            PartitionId partition, String name, EventLoop loop, Assignments assignments, LogBursts logBursts) {
         this.partition = partition;
         this.name = name;
         this.loop = loop;
         this.assignments = assignments;
+        this.logBursts = logBursts;
     }
 
     /** How far things are. Any thread. */
@@ -159,7 +165,12 @@ public final class Reconciler {
     private void propose(Configuration current, Configuration next) {
         ChangeResult result = group.proposeConfiguration(next);
         if (result instanceof ChangeResult.Accepted accepted) {
-            LOG.info("{}: members become {} with entry {}", name, describe(next), accepted.index());
+            String line = "{}: members become {} with entry {}";
+            if (partition.equals(PartitionId.METADATA)) {
+                LOG.info(line, name, describe(next), accepted.index());
+            } else {
+                logBursts.log(CHANGES, line, name, describe(next), accepted.index());
+            }
         } else if (result instanceof ChangeResult.Refused refused) {
             publish(current, Step.COMMITTING, refused.reason());
         }

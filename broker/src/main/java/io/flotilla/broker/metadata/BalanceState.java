@@ -35,6 +35,12 @@ public record BalanceState(
         return states.getOrDefault(brokerId, BrokerState.ACTIVE);
     }
 
+    /** The words with which the cluster refuses a decommissioned broker, and by which that broker knows that it is done. */
+    public static String decommissioned(int broker) {
+        return "Broker " + broker
+                + " has been decommissioned, and other brokers hold all its data. To add it again, start it with empty log.dirs";
+    }
+
     /** Whether a broker is being decommissioned or, if it is not registered, has been. */
     public boolean isLeaving(int brokerId) {
         return stateOf(brokerId) == BrokerState.DECOMMISSIONING;

@@ -288,11 +288,11 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             return;
         }
         if (cause instanceof IOException) {
-            abort(new Closed(Closed.Cause.REMOTE, String.valueOf(cause.getMessage())));
+            abort(new Closed(Closed.Cause.REMOTE, NetworkErrors.describe(cause)));
         } else {
             logThrottle.log(
                     LOG.atError().setCause(cause), "Connection with {} closed by an unexpected failure", remoteAddress);
-            abort(new Closed(Closed.Cause.LOCAL, cause.toString()));
+            abort(new Closed(Closed.Cause.LOCAL, NetworkErrors.describe(cause)));
         }
     }
 

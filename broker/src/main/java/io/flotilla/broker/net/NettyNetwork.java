@@ -107,9 +107,8 @@ public final class NettyNetwork implements Network {
         }
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            String why = address.isUnresolved()
-                    ? "there is no host of that name"
-                    : bound.cause().getMessage();
+            String why =
+                    address.isUnresolved() ? "there is no host of that name" : NetworkErrors.describe(bound.cause());
             throw new IOException("cannot listen on " + NettyConnection.describe(address) + ": " + why, bound.cause());
         }
         scheduler.channels().add(bound.channel());
@@ -175,7 +174,7 @@ public final class NettyNetwork implements Network {
         boolean refused = cause instanceof ConnectException
                 && !(cause instanceof ConnectTimeoutException)
                 && String.valueOf(cause.getMessage()).contains("refused");
-        return new Closed(refused ? Closed.Cause.REFUSED : Closed.Cause.UNREACHABLE, cause.getMessage());
+        return new Closed(refused ? Closed.Cause.REFUSED : Closed.Cause.UNREACHABLE, NetworkErrors.describe(cause));
     }
 
     private void accept(

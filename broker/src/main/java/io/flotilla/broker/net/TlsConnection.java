@@ -227,7 +227,7 @@ final class TlsConnection extends NettyConnection {
         while (cause.getCause() != null && cause.getCause().getMessage() != null) {
             cause = cause.getCause();
         }
-        String text = String.valueOf(cause.getMessage()).replaceAll("\\p{Cntrl}", "?");
+        String text = NetworkErrors.describe(cause).replaceAll("\\p{Cntrl}", "?");
         return text.substring(0, Math.min(text.length(), MAX_REASON_LENGTH));
     }
 

@@ -44,6 +44,7 @@ final class Downloads {
     private final EventLoop loop;
     private final long timeoutMs;
     private final RemoteReadMetrics metrics;
+    private final StoreHealth health;
     private final LogThrottle logThrottle;
 
     Downloads(
@@ -52,12 +53,14 @@ final class Downloads {
             EventLoop loop,
             long timeoutMs,
             RemoteReadMetrics metrics,
+            StoreHealth health,
             LogThrottle logThrottle) {
         this.threads = threads;
         this.connections = connections;
         this.loop = loop;
         this.timeoutMs = timeoutMs;
         this.metrics = metrics;
+        this.health = health;
         this.logThrottle = logThrottle;
     }
 
@@ -147,6 +150,18 @@ final class Downloads {
         done.completeExceptionally(cause);
     }
 
+    /** A call may end without asking the store, so its success proves nothing. The broker's probe ends an outage. */
+    private <T> T noteFailure(Call<T> call) throws IOException {
+        try {
+            return call.run();
+        } catch (ObjectStoreException e) {
+            if (e.kind() != Kind.NOT_FOUND) {
+                health.failed(String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+
     private static ObjectStoreException unavailable(String message) {
         return new ObjectStoreException(Kind.UNAVAILABLE, message);
     }
@@ -164,13 +179,18 @@ final class Downloads {
         public <T> CompletableFuture<T> call(Call<T> call) {
             CompletableFuture<T> result = new CompletableFuture<>();
             // Not the download's timeout, which also covers its waits for a turn and for memory.
-            EventLoop.Timer timer = loop.schedule(() -> connections.hangs(partition), timeoutMs);
+            EventLoop.Timer timer = loop.schedule(
+                    () -> {
+                        health.failed("No answer within " + timeoutMs + " ms");
+                        connections.hangs(partition);
+                    },
+                    timeoutMs);
             threads.execute(() -> {
                 try {
                     if (download.isDone()) {
                         throw unavailable("Timed out in the queue");
                     }
-                    T value = call.run();
+                    T value = noteFailure(call);
                     loop.execute(() -> result.complete(value));
                 } catch (IOException | RuntimeException e) {
                     loop.execute(() -> result.completeExceptionally(e));

@@ -32,6 +32,7 @@ public final class RemoteReads {
     private final RemoteReadMetrics metrics;
     private final ObjectIndexes indexes;
     private final ChunkBuffer buffer;
+    private final StoreHealth health;
     private final Downloads downloads;
     private final ChunkLoader loader;
     private final ReadAhead readAhead;
@@ -49,12 +50,14 @@ public final class RemoteReads {
         ObjectReader reader = new ObjectReader(store);
         this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
         this.buffer = new ChunkBuffer(bufferBytes, loop, environment.clock());
+        this.health = new StoreHealth(environment.clock());
         this.downloads = new Downloads(
                 scheduler.pool("remote-read", Connections.threadsFor(threads)),
                 new Connections(threads, loop),
                 loop,
                 config.get(RemoteStorageProperties.READ_TIMEOUT_MS),
                 metrics,
+                health,
                 new LogThrottle(environment.clock()));
         this.loader = new ChunkLoader(reader, indexes, buffer, downloads, metrics.downloadedBytes());
         this.readAhead = new ReadAhead(loader, indexes, buffer, downloads, environment.clock(), chunkBytes, threads);
@@ -68,6 +71,10 @@ public final class RemoteReads {
         RemoteReadMetrics registered = RemoteReadMetrics.in(metrics);
         ObjectStore store = environment.objectStore();
         return store == null ? null : new RemoteReads(store, config, environment, registered);
+    }
+
+    public StoreHealth health() {
+        return health;
     }
 
     /**

@@ -90,7 +90,7 @@ public final class Replica extends ReplicaView {
         this.writes = new ReplicaWrites(this, shard.clock(), backlog, transactions, appender, minInSync);
         this.forcedSyncs = new ForcedSyncs(log, shard.loop());
         this.repair = new ReplicaRepair(this, log, peers, shard.logThrottle());
-        this.reconciler = new Reconciler(id, name, shard.loop(), assignments);
+        this.reconciler = new Reconciler(id, name, shard.loop(), assignments, shard.logBursts());
         this.rereplication = new Rereplication(this, log);
         this.events = new GroupEvents(this, shard, rules, backlog, repair, reconciler, rereplication);
         configure(config);

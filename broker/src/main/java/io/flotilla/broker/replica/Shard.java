@@ -2,6 +2,7 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.remote.RemoteReads;
@@ -46,7 +47,7 @@ public final class Shard {
     private final GroupHost host;
     private final LeaderSink leaders;
     private final LogThrottle logThrottle;
-    private final ElectionLog electionLog = new ElectionLog();
+    private final LogBursts logBursts;
     private final ReplicaUpkeep upkeep;
     private final Set<Replica> waited = new LinkedHashSet<>();
     private EventLoop.Timer timer;
@@ -92,11 +93,13 @@ public final class Shard {
             long mostProducers,
             ReplicaMetrics metrics,
             @Nullable RemoteReads remoteReads,
+            LogBursts logBursts,
             IntConsumer lost) {
         this.loop = loop;
         this.clock = clock;
         this.allocator = allocator;
         this.metrics = metrics;
+        this.logBursts = logBursts;
         this.remoteReads = remoteReads;
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
@@ -123,7 +126,7 @@ public final class Shard {
     void stop() {
         loop.execute(() -> {
             stopped = true;
-            electionLog.summarize();
+            logBursts.flush();
             if (timer != null) {
                 timer.cancel();
             }
@@ -152,7 +155,11 @@ public final class Shard {
     }
 
     ElectionLog electionLog() {
-        return electionLog;
+        return new ElectionLog(logBursts);
+    }
+
+    LogBursts logBursts() {
+        return logBursts;
     }
 
     ReplicaUpkeep upkeep() {
@@ -229,7 +236,7 @@ public final class Shard {
         if (now - lastLogUpkeep >= ReplicaUpkeep.PASS_NANOS) {
             lastLogUpkeep = now;
             upkeep.pass(now, clock.millis());
-            electionLog.summarize();
+            logBursts.summarize();
         }
     }
 }

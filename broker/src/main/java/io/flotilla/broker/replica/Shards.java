@@ -2,6 +2,7 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.env.Scheduler;
@@ -10,6 +11,7 @@ import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.remote.RemoteReads;
+import io.flotilla.broker.remote.StoreHealth;
 import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
 import io.flotilla.raft.host.GroupHost;
@@ -26,6 +28,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +57,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final Map<Integer, Long> incarnations = new ConcurrentHashMap<>();
     private final LeaderAnnouncer announcer;
     private final LogThrottle logThrottle;
+    private final LogBursts logBursts;
+    private final @Nullable RemoteReads remoteReads;
     private final ReplicaMetrics metrics;
     private long lastBeatMs;
 
@@ -93,6 +98,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         this.nodeId = nodeId;
         this.clock = clock;
         this.logThrottle = new LogThrottle(clock);
+        this.logBursts = new LogBursts(clock);
+        this.remoteReads = remoteReads;
         this.heartbeatMs = heartbeatMs;
         incarnations.put(nodeId, incarnation);
         this.monitorLoop = scheduler.loop(0);
@@ -113,8 +120,19 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     mostProducers,
                     metrics,
                     remoteReads,
+                    logBursts,
                     this::framesLost));
         }
+    }
+
+    /** Empty on a broker without an object store. */
+    public Optional<StoreHealth> storeHealth() {
+        return Optional.ofNullable(remoteReads).map(RemoteReads::health);
+    }
+
+    /** The shards write its summaries. */
+    public LogBursts logBursts() {
+        return logBursts;
     }
 
     public ReplicaMetrics metrics() {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.remote.StoreHealth;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.io.IOException;
@@ -14,23 +15,24 @@ public final class StoreCalls {
     private final ObjectStore store;
     private final Executor threads;
     private final TierMetrics metrics;
-    private volatile @Nullable String problem;
+    private final StoreHealth health;
 
     /** Blocking work with the store. */
     public interface Call<T> {
         T run(ObjectStore store) throws IOException;
     }
 
-    public StoreCalls(ObjectStore store, Executor threads, TierMetrics metrics) {
+    public StoreCalls(ObjectStore store, Executor threads, TierMetrics metrics, StoreHealth health) {
         this.store = store;
         this.threads = threads;
         this.metrics = metrics;
-        metrics.reachable.follow(() -> problem == null ? 1 : 0);
+        this.health = health;
+        metrics.reachable.follow(() -> health.problem() == null ? 1 : 0);
     }
 
     /** Why the last call to the store failed, or null if it succeeded. */
     public @Nullable String problem() {
-        return problem;
+        return health.problem();
     }
 
     /** Runs a call; the result completes on the loop. */
@@ -39,11 +41,11 @@ public final class StoreCalls {
         threads.execute(() -> {
             try {
                 T value = call.run(store);
-                problem = null;
+                health.succeeded();
                 loop.execute(() -> result.complete(value));
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 if (e instanceof ObjectStoreException) {
-                    problem = String.valueOf(e.getMessage());
+                    health.failed(String.valueOf(e.getMessage()));
                     metrics.errors.increment();
                 }
                 loop.execute(() -> result.completeExceptionally(e));

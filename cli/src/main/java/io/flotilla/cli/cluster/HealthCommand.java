@@ -129,7 +129,7 @@ final class HealthCommand implements Callable<Integer> {
                 "kind", Json.name(finding.kind()),
                 "severity", Json.name(finding.severity()),
                 "message", finding.message(),
-                "advice", finding.kind().advice(),
+                "advice", finding.advice(),
                 "partitions", finding.partitions());
     }
 
@@ -144,8 +144,8 @@ final class HealthCommand implements Callable<Integer> {
         for (Finding finding : health.findings()) {
             String listed = finding.partitions().isEmpty() ? "" : " (" + some(finding.partitions()) + ")";
             out.printf("  %-8s  %s%s%n", finding.severity(), Escapes.line(finding.message()), listed);
-            if (!finding.kind().advice().isEmpty()) {
-                out.printf("  %-8s  %s%n", "", finding.kind().advice());
+            if (!finding.advice().isEmpty()) {
+                out.printf("  %-8s  %s%n", "", finding.advice());
             }
         }
         String stoppable = stoppable(state).stream().map(String::valueOf).collect(Collectors.joining(", "));

@@ -10,6 +10,7 @@ import io.flotilla.cli.output.TerminalWriter;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.GroupMember;
@@ -174,7 +175,7 @@ public final class ConsumeCommand implements Runnable {
             }
         } catch (ClientException e) {
             if (!stopping) {
-                throw e;
+                throw e.needing(Operation.READ);
             }
         } finally {
             done.countDown();
@@ -310,7 +311,7 @@ public final class ConsumeCommand implements Runnable {
             if (isOffsetGood) {
                 fetcher.pollNearest(this::print, this::warn);
             } else {
-                fetcher.poll(this::print);
+                fetcher.poll(this::print, this::warn);
                 isOffsetGood = true;
             }
             flush();

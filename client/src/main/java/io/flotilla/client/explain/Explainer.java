@@ -42,6 +42,7 @@ public final class Explainer {
         if (verdict == Verdict.UNKNOWN) {
             new ReplicaFindings(now, findings).silentBrokers();
         } else {
+            new ReplicaFindings(now, findings).objectStore();
             new QuorumFindings(now, verdict, findings).all();
             new ReplicaFindings(now, findings).all();
             new ProgressFindings(before, now, verdict, findings).all();
@@ -89,8 +90,11 @@ public final class Explainer {
         return now.name()
                 + switch (verdict) {
                     case COMMITTING ->
-                        " is led by broker %d in term %d and commits what is written."
-                                .formatted(now.leader(), leader.term());
+                        " is led by broker %d in term %d and commits what is written%s."
+                                .formatted(
+                                        now.leader(),
+                                        leader.term(),
+                                        leader.storeProblem() == null ? "" : ", but its tiered records cannot be read");
                     case STARTING ->
                         " is being taken over by broker %d in term %d, which has not committed anything in that"
                                         .formatted(now.leader(), leader.term())

@@ -27,6 +27,18 @@ final class ReplicaFindings {
         }
     }
 
+    /** Only the leader uploads, and as a rule it serves the reads. */
+    void objectStore() {
+        Replica authority = now.authority();
+        if (authority != null && now.leader() != Situation.NOBODY && authority.storeProblem() != null) {
+            findings.add(
+                    new Finding(
+                            "Broker %d cannot use the object store, so reads of tiered records and uploads wait: %s"
+                                    .formatted(now.leader(), authority.storeProblem()),
+                            "bring the store back, or correct the broker's remote.storage settings; the broker retries by itself"));
+        }
+    }
+
     private static Finding notOpened(int broker, Replica replica) {
         String text = "Broker %d cannot open its replica and keeps the files as they are: %s"
                 .formatted(broker, replica.problem());

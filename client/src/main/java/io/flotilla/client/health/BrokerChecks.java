@@ -6,6 +6,7 @@ import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.List;
@@ -15,13 +16,45 @@ import java.util.stream.Stream;
 final class BrokerChecks {
     private static final double MIN_FREE_SHARE = 0.1;
 
+    /** A decommission leaves the cluster metadata this many voters, if it had them. */
+    private static final int MIN_VOTERS = 3;
+
     private BrokerChecks() {}
 
     static Stream<Finding> down(ClusterState cluster) {
         return cluster.brokers().stream()
                 .filter(broker -> !broker.alive())
                 .map(broker -> new Finding(
-                        Kind.BROKER_DOWN, "Broker %d (%s) is down".formatted(broker.id(), broker.address())));
+                        Kind.BROKER_DOWN,
+                        "Broker %d (%s) is down".formatted(broker.id(), broker.address()),
+                        List.of(),
+                        adviceOnDown(cluster, broker.id())));
+    }
+
+    /** Advises a decommission only where the cluster would accept and finish it. */
+    private static String adviceOnDown(ClusterState cluster, int id) {
+        List<Integer> leaving = cluster.balance().stream()
+                .flatMap(status -> status.brokers().stream())
+                .filter(broker -> broker.state() == BrokerState.DECOMMISSIONING)
+                .map(Balancing.Broker::id)
+                .toList();
+        if (cluster.metadata().leader() == ClusterState.NO_LEADER || leaving.contains(id)) {
+            return Kind.BROKER_DOWN.advice();
+        }
+        long remaining = cluster.brokers().stream()
+                .filter(other -> other.id() != id && other.alive() && !leaving.contains(other.id()))
+                .count();
+        int needed = Math.max(
+                Math.min(MIN_VOTERS, cluster.metadata().replicas().size()),
+                cluster.partitions().stream()
+                        .mapToInt(partition -> partition.target().size())
+                        .max()
+                        .orElse(0));
+        String decommission = "`flotilla broker decommission " + id + "`.";
+        return remaining >= needed
+                ? "Start it, or remove it with " + decommission
+                : "Start it, with empty log directories if its disks are lost. To remove it, add a broker first and then run "
+                        + decommission;
     }
 
     static Stream<Finding> disks(ClusterState cluster) {

@@ -7,8 +7,9 @@ import java.util.List;
  *
  * @param message what is the matter, in a sentence without a full stop
  * @param partitions those concerned, such as {@code orders-0}; may be empty
+ * @param advice what to do; empty if nothing
  */
-public record Finding(Kind kind, String message, List<String> partitions) {
+public record Finding(Kind kind, String message, List<String> partitions, String advice) {
     /** How much a finding matters, in rising order. */
     public enum Severity {
         /** Planned work is in progress. */
@@ -28,7 +29,7 @@ public record Finding(Kind kind, String message, List<String> partitions) {
         BELOW_MIN_IN_SYNC(Severity.CRITICAL, Kind.EXPLAIN),
         RECORDS_CORRUPT(Severity.CRITICAL, Kind.EXPLAIN),
         DISK_FULL(Severity.CRITICAL, "Free space, shorten retention or add a broker."),
-        BROKER_DOWN(Severity.WARNING, "Start it, or remove it with `flotilla broker decommission`."),
+        BROKER_DOWN(Severity.WARNING, "Start it."),
         UNDER_REPLICATED(Severity.WARNING, Kind.EXPLAIN),
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),
@@ -69,7 +70,7 @@ public record Finding(Kind kind, String message, List<String> partitions) {
             return severity;
         }
 
-        /** What to do; empty if nothing. */
+        /** What to do, unless a finding knows better; empty if nothing. */
         public String advice() {
             return advice;
         }
@@ -78,6 +79,11 @@ public record Finding(Kind kind, String message, List<String> partitions) {
     /** Creates a finding about no partition in particular. */
     public Finding(Kind kind, String message) {
         this(kind, message, List.of());
+    }
+
+    /** Creates a finding with the advice of its kind. */
+    public Finding(Kind kind, String message, List<String> partitions) {
+        this(kind, message, partitions, kind.advice());
     }
 
     public Severity severity() {

@@ -7,6 +7,7 @@ import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Offsets;
+import io.flotilla.client.topics.StoreOutage;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.fetched.AbortedBatches;
 import io.flotilla.wire.frame.ErrorCode;
@@ -31,6 +32,7 @@ public final class Fetcher {
     private static final int PARTITION_BYTES = 1 << 20;
 
     private final KafkaClient client;
+    private final Stalls stalls = new Stalls();
     private final List<String> topics;
     private final Isolation isolation;
     private final SortedMap<TopicPartition, Long> positions = new TreeMap<>();
@@ -81,13 +83,18 @@ public final class Fetcher {
 
     /** Asks the next leader, and hands over what came until the handler has enough. It may take its time: nothing is open then. */
     public void poll(RecordHandler handler) {
+        poll(handler, warning -> {});
+    }
+
+    /** Like {@link #poll(RecordHandler)}, and warns once if records wait for the object store. */
+    public void poll(RecordHandler handler, Consumer<String> warnings) {
         if (isDone()) {
             KafkaClient.pause(WAIT_MS);
             return;
         }
         Map<TopicPartition, FetchResponse.Partition> fetched = client.retrying(() -> {
             try {
-                return fetch();
+                return fetch(warnings);
             } catch (ClientException e) {
                 if (e.retriable()) {
                     directory = TopicDirectory.of(client, topics);
@@ -110,7 +117,7 @@ public final class Fetcher {
      */
     public void pollNearest(RecordHandler handler, Consumer<String> warnings) {
         try {
-            poll(handler);
+            poll(handler, warnings);
         } catch (ClientException e) {
             if (e.error() != ErrorCode.OFFSET_OUT_OF_RANGE) {
                 throw e;
@@ -142,7 +149,7 @@ public final class Fetcher {
         return ends.getOrDefault(partition, Long.MAX_VALUE);
     }
 
-    private Map<TopicPartition, FetchResponse.Partition> fetch() {
+    private Map<TopicPartition, FetchResponse.Partition> fetch(Consumer<String> warnings) {
         String doing = "reading " + String.join(", ", topics);
         SortedMap<Integer, List<TopicPartition>> byLeader = directory.byLeader(unfinished());
         if (byLeader.isEmpty()) {
@@ -163,8 +170,24 @@ public final class Fetcher {
             topic.partitions()
                     .forEach(partition -> fetched.put(new TopicPartition(name, partition.partitionIndex()), partition));
         }
+        warnOfStalls(fetched, warnings);
         fetched.forEach(this::check);
         return fetched;
+    }
+
+    /** A store that hangs causes no error for a long time, and the answers of other leaders keep a retry from ever giving up. */
+    private void warnOfStalls(Map<TopicPartition, FetchResponse.Partition> fetched, Consumer<String> warnings) {
+        boolean allEmpty = fetched.values().stream()
+                .allMatch(
+                        answer -> answer.records() == null || !answer.records().isReadable());
+        fetched.forEach((partition, answer) -> {
+            long position = positions.getOrDefault(partition, Long.MAX_VALUE);
+            boolean stalled = answer.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
+                    || (allEmpty && position < answer.lastStableOffset());
+            if (stalls.isDue(partition, stalled, System.nanoTime())) {
+                StoreOutage.explain(client, directory, partition, position).ifPresent(warnings);
+            }
+        });
     }
 
     private void check(TopicPartition partition, FetchResponse.Partition fetched) {
@@ -182,7 +205,11 @@ public final class Fetcher {
                                     .formatted(partition, positions.get(partition))
                             + " --partition %d --offset N goes on after them".formatted(partition.partition()));
         }
-        client.check(fetched.errorCode(), "reading " + partition, null, Operation.READ.onTopic(partition.topic()));
+        String outage = fetched.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
+                ? StoreOutage.explain(client, directory, partition, positions.get(partition))
+                        .orElse(null)
+                : null;
+        client.check(fetched.errorCode(), "reading " + partition, outage, Operation.READ.onTopic(partition.topic()));
     }
 
     private FetchRequest request(List<TopicPartition> partitions, int waitMs) {

@@ -24,6 +24,7 @@ class HealthTest {
     private final List<Disk> disks = new ArrayList<>();
     private final List<Replica> reports = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
+    private final List<Integer> down = new ArrayList<>();
     private String storeProblem;
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
@@ -44,6 +45,36 @@ class HealthTest {
         assertThat(kinds(partition(1, "123", "12", 3))).containsExactly(Kind.BELOW_MIN_IN_SYNC, Kind.UNDER_REPLICATED);
         assertThat(kinds(partition(-1, "123", "", 1))).containsExactly(Kind.LEADERLESS);
         assertThat(Health.of(cluster(partition(-1, "123", "", 1))).status()).isEqualTo(Health.Status.CRITICAL);
+    }
+
+    @Test
+    void theMetadataIsNotCountedAsAPartition() {
+        metadata = new Partition("metadata", 1, ids("123"), ids("12"), List.of(), List.of(), 1);
+        assertThat(Health.of(cluster(partition(1, "123", "12", 1)))
+                        .findings()
+                        .get(0)
+                        .message())
+                .isEqualTo("Under-replicated: 1 partition and the cluster metadata");
+        assertThat(Health.of(cluster()).findings().get(0).message())
+                .isEqualTo("Under-replicated: the cluster metadata");
+    }
+
+    @Test
+    void aDecommissionIsAdvisedOnlyWhereEnoughBrokersRemain() {
+        down.add(4);
+        assertThat(Health.of(cluster(partition(1, "123", "123", 1)))
+                        .findings()
+                        .get(0)
+                        .advice())
+                .isEqualTo("Start it, or remove it with `flotilla broker decommission 4`.");
+        assertThat(Health.of(cluster(partition(1, "1234", "123", 1)))
+                        .findings()
+                        .get(0)
+                        .advice())
+                .contains("add a broker first");
+        down.add(3);
+        assertThat(Health.of(cluster()).findings())
+                .allMatch(finding -> finding.advice().contains("add a broker first"));
     }
 
     @Test
@@ -167,7 +198,7 @@ class HealthTest {
                 .mapToObj(id -> new Broker(
                         id,
                         new HostPort("broker", id),
-                        true,
+                        !down.contains(id),
                         id == 1 ? disks : List.of(),
                         id == 1 ? reports : List.of(),
                         id == 1 ? storeProblem : null))

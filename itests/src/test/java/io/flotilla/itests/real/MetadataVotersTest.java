@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.DuplicateVoterException;
 import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.junit.jupiter.api.AfterAll;
@@ -128,6 +131,15 @@ final class MetadataVotersTest {
                     .all()
                     .get();
             clients.produce(partition, Clients.numbered("value", 100));
+            // In a burst, changes of members are listed only at this level.
+            var debug = new AlterConfigOp(
+                    new ConfigEntry("io.flotilla.broker.membership.Reconciler", "DEBUG"), AlterConfigOp.OpType.SET);
+            for (String broker : List.of("1", "2")) {
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.BROKER_LOGGER, broker), List.of(debug)))
+                        .all()
+                        .get();
+            }
             cluster.kill(3);
             clients.produce(partition, Clients.numbered("more", 100));
             cluster.wipe(3);

@@ -59,7 +59,7 @@ public enum ErrorCode {
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED(53, "not authorized for the transactional id"),
     SECURITY_DISABLED(54, "the cluster runs without security features"),
     OPERATION_NOT_ATTEMPTED(55, "not attempted, because another part of the request failed"),
-    KAFKA_STORAGE_ERROR(56, true, "the broker cannot use the disk that holds the partition"),
+    KAFKA_STORAGE_ERROR(56, true, "the broker cannot use the disk or the object store that holds the records"),
     LOG_DIR_NOT_FOUND(57, "the broker has no such log directory"),
     SASL_AUTHENTICATION_FAILED(58, "authentication failed"),
     UNKNOWN_PRODUCER_ID(59, "the partition remembers nothing of this producer"),

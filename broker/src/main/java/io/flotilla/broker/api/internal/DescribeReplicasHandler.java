@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.remote.StoreHealth;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.request.Access;
@@ -190,6 +191,10 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         return answer.state(replica.isFailed() ? ReplicaCodes.STOPPED : ReplicaCodes.OPEN)
                 .problem(problem(replica))
                 .loss(replica.loss())
+                .storeProblem(
+                        replica.isTiered()
+                                ? shards.storeHealth().map(StoreHealth::problem).orElse(null)
+                                : null)
                 .step(step(replica.membership()))
                 .role((byte) status.role().ordinal())
                 .term(status.term())

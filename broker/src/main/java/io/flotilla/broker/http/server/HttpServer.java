@@ -1,5 +1,6 @@
 package io.flotilla.broker.http.server;
 
+import io.flotilla.broker.net.NetworkErrors;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -88,9 +89,8 @@ public final class HttpServer implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             thread.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS);
-            String why = address.isUnresolved()
-                    ? "there is no host of that name"
-                    : bound.cause().getMessage();
+            String why =
+                    address.isUnresolved() ? "there is no host of that name" : NetworkErrors.describe(bound.cause());
             throw new IOException(why, bound.cause());
         }
         this.listener = bound.channel();

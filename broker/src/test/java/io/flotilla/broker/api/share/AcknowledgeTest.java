@@ -28,6 +28,21 @@ final class AcknowledgeTest extends ShareFixture {
     }
 
     @Test
+    void deliveredBytesCountOnceInTheTopicsTraffic() {
+        produce(5);
+        Member member = new Member();
+        var answer = member.send(member.request());
+        assertThat(ranges(answer)).containsExactly("0-4#1");
+
+        assertThat(cluster.broker(leader)
+                        .replicas()
+                        .get(KEY.partition())
+                        .traffic()
+                        .fetchedBytes())
+                .isEqualTo(only(answer).records().readableBytes());
+    }
+
+    @Test
     void onlyReleasedRecordsComeAgain() {
         Member member = holding(5);
         assertThat(error(member.send(member.epoch++, 0, 4, (byte) 1, (byte) 2, (byte) 2, (byte) 3, (byte) 0)))

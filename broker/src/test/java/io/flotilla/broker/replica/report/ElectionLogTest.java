@@ -3,29 +3,55 @@ package io.flotilla.broker.replica.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.LoggedLines;
+import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.env.LogBursts;
 import org.junit.jupiter.api.Test;
 
 class ElectionLogTest {
+    private static final String LOGGER = "io.flotilla.broker.replica.ElectionLog";
+
+    private final TestLoop clock = new TestLoop();
+    private final LogBursts bursts = new LogBursts(clock);
+    private final ElectionLog elections = new ElectionLog(bursts);
+
     @Test
     void tenThousandElectionsAreASummaryAndALaterOneGetsItsLine() {
-        ElectionLog elections = new ElectionLog();
-        try (LoggedLines log = new LoggedLines("io.flotilla.broker.replica.ElectionLog")) {
+        try (LoggedLines log = new LoggedLines(LOGGER)) {
             for (int partition = 0; partition < 10_000; partition++) {
                 elections.won("orders-" + partition, 1, 0);
             }
-            elections.summarize();
-            elections.lost("orders-0", 2);
-            elections.summarize();
-            elections.summarize();
-            elections.lost("orders-1", 2);
+            elections.won("__cluster_metadata-0", 4, 9);
+            clock.advance(30_000);
+            bursts.summarize();
+            elections.won("orders-1", 2, 0);
 
             assertThat(log.lines())
-                    .hasSize(ElectionLog.MAX_LINES + 3)
-                    .startsWith("orders-0: leader in term 1 from offset 0")
+                    .containsExactly(
+                            "orders-0: leader in term 1 from offset 0",
+                            "orders-1: leader in term 1 from offset 0",
+                            "orders-2: leader in term 1 from offset 0",
+                            "__cluster_metadata-0: leader in term 4 from offset 9",
+                            "This broker became the leader of 9997 more partitions; DEBUG lists them",
+                            "orders-1: leader in term 2 from offset 0");
+        }
+    }
+
+    @Test
+    void aSteadyTrickleIsOneBurstAndAStopLosesNoCount() {
+        try (LoggedLines log = new LoggedLines(LOGGER)) {
+            for (int partition = 0; partition < 25; partition++) {
+                elections.lost("orders-" + partition, 2);
+                clock.advance(1_000);
+                bursts.summarize();
+            }
+            bursts.flush();
+
+            assertThat(log.lines())
+                    .hasSize(6)
                     .endsWith(
-                            "This broker became the leader of 9980 more partitions and stopped leading 0; DEBUG lists them",
-                            "This broker became the leader of 0 more partitions and stopped leading 1; DEBUG lists them",
-                            "orders-1: no longer the leader, term 2");
+                            "This broker stopped leading 10 more partitions; DEBUG lists them",
+                            "This broker stopped leading 10 more partitions; DEBUG lists them",
+                            "This broker stopped leading 2 more partitions; DEBUG lists them");
         }
     }
 }
