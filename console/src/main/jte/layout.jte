@@ -1,3 +1,4 @@
+@import io.flotilla.broker.security.acl.Operation
 @import gg.jte.Content
 @import io.flotilla.console.web.Visit
 @param Visit visit
@@ -21,11 +22,13 @@
 <a class="skip" href="#main">Skip to content</a>
 <header class="top">
   <a class="brand" href="/"><img src="/assets/logo.svg" alt="" width="26" height="26">Flotilla</a>
-  @if(!section.equals("Login"))
+  @if(!visit.lacksLogin())
     <nav aria-label="Sections">
       @for(String name : java.util.List.of("Overview", "Topics", "Schemas", "Groups", "Transactions", "Mirrors", "Access"))
         !{String path = switch (name) { case "Overview" -> "/"; case "Access" -> "/users"; default -> "/" + name.toLowerCase(java.util.Locale.ROOT); };}
-        <a href="${path}" aria-current="${name.equals(section) ? "page" : null}">${name}</a>
+        @if(!name.matches("Overview|Brokers|Mirrors|Access") || visit.may().onCluster(Operation.DESCRIBE))
+          <a href="${path}" aria-current="${name.equals(section) ? "page" : null}">${name}</a>
+        @endif
       @endfor
     </nav>
   @endif

@@ -1,3 +1,4 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.access.Acl
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -20,7 +21,7 @@
               <td><span class="badge ${acl.deny() ? "bad" : "ok"}">${acl.deny() ? "Deny" : "Allow"}</span> ${Acl.words(acl.operation())}</td>
               <td class="wrap"><span class="muted">${Acl.words(acl.type())}${acl.prefixed() ? " prefix" : ""}</span> <bdi>${acl.name()}</bdi></td>
               <td class="wide-only">${acl.host().equals("*") ? "Any" : acl.host()}</td>
-              <td class="num">@if(!visit.readOnly())<a href="/acls/delete${acl.query()}">Delete</a>@endif</td>
+              <td class="num">@if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER))<a href="/acls/delete${acl.query()}">Delete</a>@endif</td>
             </tr>
           @endfor
           </tbody>
@@ -32,7 +33,7 @@
         @template.ui.empty(title = "No ACLs", content = @`A producer needs Write on its topic. A consumer needs Read on its topic and on its group.`)
       @endif
     </section>
-    @if(!visit.readOnly())
+    @if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER))
       <section class="card narrow">
         <header><h2>Create ACLs</h2></header>
         @template.ui.form(visit = visit, action = "/acls", submit = "Create ACLs", content = @`

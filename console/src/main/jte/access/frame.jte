@@ -1,4 +1,5 @@
 <%-- The heading and tabs of the pages about users, ACLs and quotas. --%>
+@import io.flotilla.broker.security.acl.Operation
 @import gg.jte.Content
 @import io.flotilla.console.web.Visit
 @param Visit visit
@@ -9,7 +10,7 @@
   <nav class="tabs" aria-label="Access">
     @template.ui.tab(visit = visit, href = "/users", label = "Users", nested = true)
     @template.ui.tab(visit = visit, href = "/acls", label = "ACLs", nested = true)
-    @template.ui.tab(visit = visit, href = "/quotas", label = "Quotas", nested = true)
+    @if(visit.may().onCluster(Operation.DESCRIBE_CONFIGS))@template.ui.tab(visit = visit, href = "/quotas", label = "Quotas", nested = true)@endif
   </nav>
   <div class="stack">${content}</div>
 `)

@@ -1,3 +1,4 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.access.QuotaPages.Row
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -15,7 +16,7 @@
               <td class="wrap">${row.quota().whom()}</td>
               <td class="wrap" title="${row.quota().key()}">${row.quota().key().replace('_', ' ')}</td>
               <td class="num">${row.limit()}</td>
-              <td class="num">@if(!visit.readOnly())<a href="/quotas/delete${row.quota().query()}">Delete</a>@endif</td>
+              <td class="num">@if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER_CONFIGS))<a href="/quotas/delete${row.quota().query()}">Delete</a>@endif</td>
             </tr>
           @endfor
           </tbody>
@@ -25,7 +26,7 @@
         @template.ui.empty(title = "No quotas", content = @`Clients run as fast as they can. A quota slows down those that exceed it.`)
       @endif
     </section>
-    @if(!visit.readOnly())
+    @if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER_CONFIGS))
       <section class="card narrow">
         <header><h2>Set a quota</h2><span class="muted">Each broker enforces it on its own.</span></header>
         @template.ui.form(visit = visit, action = "/quotas", submit = "Set quota", content = @`

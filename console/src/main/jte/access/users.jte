@@ -1,3 +1,4 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.access.UserPages.Row
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -16,7 +17,7 @@
               <td class="wide-only muted">${user.mechanisms()}</td>
               <td class="num">
                 <a href="/acls?q=${Links.encode("User:" + user.name())}">ACLs</a>
-                @if(!visit.readOnly()) · <a href="/users/delete?name=${Links.encode(user.name())}">Delete</a>@endif
+                @if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER)) · <a href="/users/delete?name=${Links.encode(user.name())}">Delete</a>@endif
               </td>
             </tr>
           @endfor
@@ -29,7 +30,7 @@
         `)
       @endif
     </section>
-    @if(!visit.readOnly())
+    @if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER))
       <section class="card narrow">
         <header><h2>Create a user</h2><span class="muted">ACLs then give it rights.</span></header>
         @template.ui.form(visit = visit, action = "/users", submit = "Create user", content = @`

@@ -1,4 +1,5 @@
 <%-- The heading and tabs of every page about one group. --%>
+@import io.flotilla.broker.security.acl.Operation
 @import gg.jte.Content
 @import io.flotilla.client.groups.Group
 @import io.flotilla.console.web.*
@@ -17,8 +18,8 @@
     @template.ui.tab(visit = visit, href = "/group" + query, label = "Offsets")
     @template.ui.tab(visit = visit, href = "/group/members" + query, label = "Members")
     @if(!visit.readOnly())
-      @if(group.readsPartitions())@template.ui.tab(visit = visit, href = "/group/seek" + query, label = "Seek")@endif
-      @template.ui.tab(visit = visit, href = "/group/delete" + query, label = "Delete")
+      @if(group.readsPartitions() && visit.may().onGroup(Operation.READ, group.id()))@template.ui.tab(visit = visit, href = "/group/seek" + query, label = "Seek")@endif
+      @if(visit.may().onGroup(Operation.DELETE, group.id()))@template.ui.tab(visit = visit, href = "/group/delete" + query, label = "Delete")@endif
     @endif
   </nav>
   ${content}

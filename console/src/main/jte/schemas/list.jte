@@ -5,7 +5,7 @@
 @template.layout(visit = visit, title = "Schemas", section = "Schemas", content = @`
   <div class="heading">
     <h1>Schemas</h1>
-    @if(model.on() && !visit.readOnly())<a class="button primary push" href="/new-schema">New subject</a>@endif
+    @if(model.mayRegister() && !visit.readOnly())<a class="button primary push" href="/new-schema">New subject</a>@endif
   </div>
   @if(model.on())
     <form class="toolbar" method="get" action="/schemas">

@@ -10,7 +10,7 @@
     <h1>${subject}</h1>
     <span class="badge">${SchemaPages.label(shown.schema().type())}</span>
     <span class="badge info" title="Compatibility level">${model.compatibility()}</span>
-    @if(!visit.readOnly())<a class="button primary push" href="/new-schema?subject=${Links.encode(subject)}">New version</a>@endif
+    @if(model.mayRegister() && !visit.readOnly())<a class="button primary push" href="/new-schema?subject=${Links.encode(subject)}">New version</a>@endif
   </div>
   <form class="toolbar" method="get" action="/schema">
     <input type="hidden" name="subject" value="${subject}">

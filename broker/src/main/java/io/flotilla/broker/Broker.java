@@ -375,7 +375,16 @@ public final class Broker {
 
     /** Has the broker that issued a ticket treat its connection as coming from an IP address; for the console. Any thread. */
     public CompletableFuture<Void> vouchForAddress(AddressTicketResponse ticket, String address, long timeoutMs) {
-        return listener.tickets().vouch(ticket, address, timeoutMs);
+        return listener.tickets().vouch(ticket, address, null, timeoutMs);
+    }
+
+    /** Like {@link #vouchForAddress}, and the connection, which must be on an SSL listener, acts as this user. */
+    public CompletableFuture<Void> vouchForUser(
+            AddressTicketResponse ticket, String address, String user, long timeoutMs) {
+        return image().features().formatVersion() >= 4
+                ? listener.tickets().vouch(ticket, address, user, timeoutMs)
+                : CompletableFuture.failedFuture(new IllegalStateException(
+                        "a login by certificate needs flotilla.version 4; finish the upgrade"));
     }
 
     HandlerTable handlers() {

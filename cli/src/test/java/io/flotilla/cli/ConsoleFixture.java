@@ -83,7 +83,8 @@ final class ConsoleFixture implements AutoCloseable {
         Map<String, String> all = new HashMap<>(properties);
         all.putAll(more);
         Console console = Console.start(
-                ConsoleSettings.of(BrokerConfig.of(all)).orElseThrow(), browser -> new BrowserRelay(broker, browser));
+                ConsoleSettings.of(BrokerConfig.of(all)).orElseThrow(),
+                (browser, user) -> new BrowserRelay(broker, browser, user));
         consoles.add(console);
         return console.port();
     }

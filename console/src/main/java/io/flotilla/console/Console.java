@@ -28,6 +28,7 @@ import io.flotilla.console.topics.TopicPage;
 import io.flotilla.console.topics.TopicSettingsPage;
 import io.flotilla.console.transactions.TransactionPages;
 import io.flotilla.console.web.Clients;
+import io.flotilla.console.web.Identity;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Site;
 import io.flotilla.log.fs.JdkFileSystem;
@@ -36,7 +37,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +53,13 @@ public final class Console implements AutoCloseable {
 
     private final Clients clients;
     private final HttpServer server;
+
+    /** Has the console's broker vouch for browsers. Called on any thread. */
+    @FunctionalInterface
+    public interface Relays {
+        /** Returns the relay for a browser's IP address, and for its user unless that is null. */
+        Relay of(String address, @Nullable String user);
+    }
 
     private Console(Clients clients, HttpServer server) {
         this.clients = clients;
@@ -82,15 +89,14 @@ public final class Console implements AutoCloseable {
     /**
      * Starts serving.
      *
-     * @param relays returns the relay for a browser's IP address; called on any thread
      * @throws IOException if the address cannot be bound or the certificate cannot be read
      */
-    public static Console start(ConsoleSettings settings, Function<String, Relay> relays) throws IOException {
+    public static Console start(ConsoleSettings settings, Relays relays) throws IOException {
         ListenerTls tls = settings.certificate() == null
                 ? null
                 : new ListenerTls(settings.certificate(), new JdkFileSystem(), new SystemClock(), true);
-        Clients clients =
-                new Clients((login, browser) -> connect(settings.listener(), tls, login, relays.apply(browser)));
+        Clients clients = new Clients(
+                (identity, browser) -> connect(settings, tls, identity, relays.of(browser, identity.vouchedUser())));
         HostPort bind = settings.bind();
         InetSocketAddress address = bind.host().isEmpty()
                 ? new InetSocketAddress(bind.port())
@@ -100,7 +106,7 @@ public final class Console implements AutoCloseable {
         LOG.info(
                 "The console is at {}, {}, and uses listener {}",
                 settings.url(),
-                settings.policy().mechanisms().isEmpty() ? "without a login" : "with a login",
+                settings.policy().needsLogin() ? "with a login" : "without a login",
                 settings.listener().name());
         return new Console(clients, server);
     }
@@ -122,13 +128,19 @@ public final class Console implements AutoCloseable {
     }
 
     private static KafkaClient connect(
-            ListenerConfig listener, @Nullable ListenerTls tls, ClientSecurity.@Nullable Login login, Relay relay) {
+            ConsoleSettings settings, @Nullable ListenerTls tls, Identity identity, Relay relay) {
+        ListenerConfig listener = settings.listener();
+        // The broker's key only opens the connection: the relay replaces its principal before the first request, or
+        // fails.
         ClientSecurity.Tls trust = tls == null || !listener.protocol().usesTls()
                 ? null
                 : new ClientSecurity.Tls(
-                        tls.engines().anonymousClient(), listener.settings().get(TlsProperties.VERIFY_HOST_NAMES));
-        ClientProfile profile =
-                new ClientProfile("flotilla-console", MAX_RESPONSE_BYTES, new ClientSecurity(trust, login), relay);
+                        identity.vouchedUser() == null
+                                ? tls.engines().anonymousClient()
+                                : tls.engines().clientWithOwnKey(),
+                        listener.settings().get(TlsProperties.VERIFY_HOST_NAMES));
+        ClientProfile profile = new ClientProfile(
+                "flotilla-console", MAX_RESPONSE_BYTES, new ClientSecurity(trust, identity.login()), relay);
         return KafkaClient.connect(listener.advertised(), profile, CONNECT_TIMEOUT_MS);
     }
 

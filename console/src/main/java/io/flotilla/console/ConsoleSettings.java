@@ -8,6 +8,7 @@ import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.ConsoleProperties;
+import io.flotilla.console.oidc.OidcSettings;
 import io.flotilla.console.web.Policy;
 import io.flotilla.wire.frame.HostPort;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,19 +56,18 @@ public record ConsoleSettings(
                 && bind.port() == config.get(BrokerProperties.METRICS_LISTENER).port()) {
             throw refusal("it must not use the port of metrics.listener");
         }
-        ListenerConfig listener = listener(config);
-        ListenerSettings certificate = Stream.concat(Stream.of(listener), config.listeners().all().stream())
-                .filter(other -> other.protocol().usesTls() && !needsClientCertificate(other))
-                .filter(other -> other.equals(listener) || listener.protocol().usesSasl())
-                .map(ListenerConfig::settings)
-                .findFirst()
-                .orElse(null);
+        boolean byCertificate = config.get(ConsoleProperties.CERTIFICATE_LOGIN);
+        ListenerConfig listener = byCertificate ? certificateListener(config) : listener(config);
+        ListenerSettings certificate = byCertificate ? listener.settings() : certificate(config, listener);
         Policy policy = new Policy(
                 hostNames(config, bind),
                 mechanisms(listener),
                 Duration.ofMillis(config.get(ConsoleProperties.SESSION_LIFETIME_MS)),
                 certificate != null,
-                config.get(ConsoleProperties.READ_ONLY));
+                config.get(ConsoleProperties.READ_ONLY),
+                config.get(ConsoleProperties.EXTERNAL_URL),
+                singleSignOn(config, listener),
+                byCertificate ? listener.settings() : null);
         if (!isLoopback(bind)) {
             requireSafeForNetwork(config, policy);
         }
@@ -75,38 +76,98 @@ public record ConsoleSettings(
 
     /** Returns the address to open in a browser. */
     public String url() {
+        if (policy.externalUrl() != null) {
+            return policy.externalUrl();
+        }
         String host = bind.wildcard() ? listener.advertised().host() : bind.host();
         return (policy.https() ? "https://" : "http://") + new HostPort(host, bind.port());
     }
 
     private static void requireSafeForNetwork(BrokerConfig config, Policy policy) {
-        if (policy.mechanisms().isEmpty() && !config.get(ConsoleProperties.ALLOW_UNAUTHENTICATED)) {
+        if (!policy.needsLogin() && !config.get(ConsoleProperties.ALLOW_UNAUTHENTICATED)) {
             throw refusal(
                     "without a login, anyone who reaches this address could read and delete every topic; use 127.0.0.1,"
                             + " add a SASL_SSL listener, or set " + ConsoleProperties.ALLOW_UNAUTHENTICATED + "=true");
         }
-        if (!policy.mechanisms().isEmpty() && !policy.https()) {
-            throw refusal("passwords would cross the network unencrypted; use 127.0.0.1, or add a SASL_SSL listener");
+        if (policy.needsLogin() && !policy.https()) {
+            throw refusal(
+                    "passwords and sessions would cross the network unencrypted; use 127.0.0.1, or add a SASL_SSL listener");
         }
     }
 
-    /** Prefers a listener with a login, then one with TLS, then the one that brokers are sure to reach. */
+    private static @Nullable ListenerSettings certificate(BrokerConfig config, ListenerConfig listener) {
+        return Stream.concat(Stream.of(listener), config.listeners().all().stream())
+                .filter(other -> other.protocol().usesTls() && !needsClientCertificate(other))
+                .filter(other -> other.equals(listener) || listener.protocol().usesSasl())
+                .map(ListenerConfig::settings)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable OidcSettings singleSignOn(BrokerConfig config, ListenerConfig listener) {
+        String clientId = config.get(ConsoleProperties.OIDC_CLIENT_ID);
+        if (clientId == null) {
+            return null;
+        }
+        ListenerSettings tokens = listener.settings();
+        String bearer = SaslProperties.OAUTHBEARER;
+        String issuer = Objects.requireNonNullElse(
+                config.get(ConsoleProperties.OIDC_ISSUER), tokens.get(bearer, SaslProperties.ISSUER));
+        if (!OidcSettings.isSafe(issuer)) {
+            throw refusal("for single sign-on, the issuer must be an https URL, or an http URL on loopback; set "
+                    + ConsoleProperties.OIDC_ISSUER);
+        }
+        return new OidcSettings(
+                issuer,
+                clientId,
+                config.get(ConsoleProperties.OIDC_CLIENT_SECRET),
+                Objects.requireNonNullElse(config.get(ConsoleProperties.OIDC_SCOPES), List.of()),
+                config.get(ConsoleProperties.OIDC_AUDIENCE),
+                tokens.get(bearer, SaslProperties.USER_CLAIM),
+                Duration.ofSeconds(tokens.get(bearer, SaslProperties.CLOCK_SKEW_SECONDS)));
+    }
+
     private static ListenerConfig listener(BrokerConfig config) {
+        if (config.get(ConsoleProperties.OIDC_CLIENT_ID) != null) {
+            return choose(
+                    config,
+                    "offers OAUTHBEARER, for single sign-on, and needs no client certificate",
+                    listener -> !needsClientCertificate(listener)
+                            && offered(listener).contains(SaslProperties.OAUTHBEARER));
+        }
+        return choose(
+                config,
+                "takes a password (SCRAM or PLAIN) or no login, and no client certificate, unless you set "
+                        + ConsoleProperties.OIDC_CLIENT_ID + " or " + ConsoleProperties.CERTIFICATE_LOGIN,
+                listener -> !needsClientCertificate(listener)
+                        && (!listener.protocol().usesSasl()
+                                || !mechanisms(listener).isEmpty()));
+    }
+
+    /** As in Kafka, a certificate names the user only on an SSL listener. */
+    private static ListenerConfig certificateListener(BrokerConfig config) {
+        if (config.get(ConsoleProperties.OIDC_CLIENT_ID) != null) {
+            throw refusal("set either " + ConsoleProperties.OIDC_CLIENT_ID + " or "
+                    + ConsoleProperties.CERTIFICATE_LOGIN + "; another broker's console can offer the other login");
+        }
+        return choose(
+                config,
+                "has the protocol SSL and ssl.client.auth, for logins by certificate",
+                listener -> !listener.protocol().usesSasl()
+                        && listener.settings().clientAuth() != TlsProperties.ClientAuth.NONE);
+    }
+
+    /** Prefers a listener with a login, then one with TLS, then the one that brokers are sure to reach. */
+    private static ListenerConfig choose(BrokerConfig config, String need, Predicate<ListenerConfig> fits) {
         String name = config.get(ConsoleProperties.CLIENT_LISTENER);
         return Stream.concat(Stream.of(config.listeners().interBroker()), config.listeners().all().stream())
                 .filter(listener -> name == null || listener.name().equalsIgnoreCase(name))
-                .filter(listener -> listener.servesClients() && !needsClientCertificate(listener))
-                .filter(listener ->
-                        !listener.protocol().usesSasl() || !mechanisms(listener).isEmpty())
+                .filter(listener -> listener.servesClients() && fits.test(listener))
                 .min(Comparator.comparing((ListenerConfig listener) ->
                                 !listener.protocol().usesSasl())
                         .thenComparing(listener -> !listener.protocol().usesTls()))
-                .orElseThrow(
-                        () -> refusal("the console needs a listener for clients that takes a password (SCRAM or PLAIN)"
-                                + " or no login, and no client certificate; there is none"
-                                + (name == null
-                                        ? ""
-                                        : " named " + name + " (" + ConsoleProperties.CLIENT_LISTENER + ")")));
+                .orElseThrow(() -> refusal("the console needs a listener for clients that " + need + "; there is none"
+                        + (name == null ? "" : " named " + name + " (" + ConsoleProperties.CLIENT_LISTENER + ")")));
     }
 
     private static boolean needsClientCertificate(ListenerConfig listener) {
@@ -114,9 +175,11 @@ public record ConsoleSettings(
     }
 
     private static List<String> mechanisms(ListenerConfig listener) {
-        List<String> offered =
-                listener.protocol().usesSasl() ? listener.settings().get(SaslProperties.MECHANISMS) : List.of();
-        return PASSWORD_MECHANISMS.stream().filter(offered::contains).toList();
+        return PASSWORD_MECHANISMS.stream().filter(offered(listener)::contains).toList();
+    }
+
+    private static List<String> offered(ListenerConfig listener) {
+        return listener.protocol().usesSasl() ? listener.settings().get(SaslProperties.MECHANISMS) : List.of();
     }
 
     private static Set<String> hostNames(BrokerConfig config, HostPort bind) {
@@ -125,6 +188,10 @@ public record ConsoleSettings(
                 .advertised()
                 .forEach(endpoint -> names.add(endpoint.address().host()));
         names.addAll(Objects.requireNonNullElse(config.get(ConsoleProperties.ALLOWED_HOSTS), List.of()));
+        String external = config.get(ConsoleProperties.EXTERNAL_URL);
+        if (external != null) {
+            names.add(external.replaceFirst("^https?://", "").replaceFirst(":\\d+$", ""));
+        }
         return names.stream()
                 .filter(name -> !name.isEmpty())
                 .map(name -> name.toLowerCase(Locale.ROOT))

@@ -66,6 +66,31 @@ class ConsoleSettingsTest {
     }
 
     @Test
+    void singleSignOnNeedsAListenerForTokensAndASafeIssuer() {
+        String[] oauth = {
+            "console.listener=127.0.0.1:9744",
+            "console.oidc.client.id=console",
+            "console.external.url=https://Console.example:443/",
+            "listeners=SASL_PLAINTEXT://127.0.0.1:9092",
+            "sasl.enabled.mechanisms=OAUTHBEARER",
+            "sasl.oauthbearer.jwks.endpoint.url=https://issuer.example/keys",
+            "sasl.oauthbearer.expected.audience=flotilla",
+            SECRET,
+            "sasl.oauthbearer.expected.issuer=https://issuer.example"
+        };
+        ConsoleSettings settings = settings(oauth).orElseThrow();
+        assertThat(settings.policy().needsLogin()).isTrue();
+        assertThat(settings.policy().hostNames()).contains("console.example");
+        assertThat(settings.url()).isEqualTo("https://console.example");
+
+        oauth[oauth.length - 1] = "sasl.oauthbearer.expected.issuer=http://issuer.example";
+        refused("must be an https URL", oauth);
+        refused("offers OAUTHBEARER", oauth[0], oauth[1]);
+        refused("ssl.client.auth", oauth[0], "console.certificate.login=true");
+        refused("must be at /", oauth[0], "console.external.url=https://console.example/kafka");
+    }
+
+    @Test
     void itDoesNotBorrowTheBrokersCertificateToGetIn() {
         refused(
                 "no client certificate",

@@ -34,7 +34,7 @@ class AddressTicketsTest {
 
         SimClient outsider = cluster.client(List.of(), List.of());
         AddressTicketResponse own = ticket(outsider);
-        SetClientAddressRequest claim = new SetClientAddressRequest(own.ticket(), privileged);
+        SetClientAddressRequest claim = new SetClientAddressRequest(own.ticket(), privileged, "admin");
         assertThat(cluster.ask(cluster.admin, claim))
                 .as("the response to a client with all rights")
                 .isNull();
@@ -43,6 +43,21 @@ class AddressTicketsTest {
         assertThat(cluster.ask(outsider, new AddressTicketRequest()))
                 .as("a late ticket")
                 .isNull();
+    }
+
+    @Test
+    void aUserIsVouchedForOnlyOnAnSslListener() {
+        SimClient console = cluster.client(List.of(), List.of());
+        AddressTicketResponse ticket = ticket(console);
+
+        Boolean vouched = cluster.calm.await(cluster.calm
+                .broker(cluster.metadataLeader())
+                .broker()
+                .vouchForUser(ticket, cluster.admin.name(), "admin", 5_000)
+                .handle((done, failure) -> failure == null));
+
+        assertThat(vouched).isFalse();
+        assertThat(forwardedChange(console)).containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     }
 
     private AddressTicketResponse ticket(SimClient client) {

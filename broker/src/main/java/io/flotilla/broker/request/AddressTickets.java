@@ -13,9 +13,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the console's connections act from the browser's address. A connection asks for a ticket, and the console's broker sends the ticket
+ * Lets the console's connections act from the browser's address, and as the user of its certificate. A connection asks for a ticket, and the console's broker sends the ticket
  * and the address over the link between brokers. Anyone can get a ticket, but only a broker can redeem one. Thread-safe.
  */
 @NullMarked
@@ -33,9 +34,10 @@ public final class AddressTickets implements Handler<SetClientAddressRequest, Se
         this.random = random;
     }
 
-    /** Has the broker that issued a ticket treat its connection as coming from an IP address. The future fails unless it does. */
-    public CompletableFuture<Void> vouch(AddressTicketResponse ticket, String address, long timeoutMs) {
-        SetClientAddressRequest request = new SetClientAddressRequest(ticket.ticket(), address);
+    /** Has the broker that issued a ticket treat its connection as coming from an IP address, and from a user unless that is null. The future fails unless it does. */
+    public CompletableFuture<Void> vouch(
+            AddressTicketResponse ticket, String address, @Nullable String user, long timeoutMs) {
+        SetClientAddressRequest request = new SetClientAddressRequest(ticket.ticket(), address, user);
         CompletableFuture<SetClientAddressResponse> answer = ticket.brokerId() == nodeId
                 ? redeem(request)
                 : peers.call(ticket.brokerId(), api(), (short) 0, request, timeoutMs);
@@ -81,8 +83,9 @@ public final class AddressTickets implements Handler<SetClientAddressRequest, Se
 
     private CompletableFuture<SetClientAddressResponse> redeem(SetClientAddressRequest request) {
         RelayedConnection holder = holders.remove(request.ticket());
-        CompletableFuture<Boolean> done =
-                holder == null ? CompletableFuture.completedFuture(false) : holder.actFrom(request.address());
+        CompletableFuture<Boolean> done = holder == null
+                ? CompletableFuture.completedFuture(false)
+                : holder.actFrom(request.address(), request.user());
         return done.thenApply(
                 set -> new SetClientAddressResponse((set ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST).code()));
     }

@@ -65,6 +65,7 @@ public final class Dispatcher {
                         new RelayedConnection(
                                 new CertificateConnection(requests, authenticator),
                                 requests::setClientAddress,
+                                requests::setPrincipal,
                                 tickets);
                     case SASL_PLAINTEXT, SASL_SSL -> {
                         SaslConnection sasl = new SaslConnection(requests, authenticator);

@@ -3,6 +3,7 @@ package io.flotilla.broker.request;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.frame.Frames;
@@ -18,11 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in front of a client's connection, which the console may have opened for a browser, and answers its request for one of the
- * {@link AddressTickets}. The address is final from the first other request, so it also holds for the login. Lives on the connection's loop.
+ * {@link AddressTickets}. The address and the user are final from the first other request, so they also hold for the login. Lives on the connection's loop.
  */
 @NullMarked
 final class RelayedConnection implements ConnectionHandler {
+    /** The broker closes a connection this long after it began to act for a user, so the console must vouch again. */
+    static final long VOUCHED_USER_MS = 120_000;
+
     private final ConnectionHandler next;
+    private final @Nullable Consumer<Principal> setPrincipal;
     private final Consumer<String> setClientAddress;
     private final AddressTickets tickets;
 
@@ -33,6 +38,16 @@ final class RelayedConnection implements ConnectionHandler {
     private boolean addressIsFinal;
 
     RelayedConnection(ConnectionHandler next, Consumer<String> setClientAddress, AddressTickets tickets) {
+        this(next, setClientAddress, null, tickets);
+    }
+
+    /** With {@code setPrincipal}, a broker may also vouch for the user. */
+    RelayedConnection(
+            ConnectionHandler next,
+            Consumer<String> setClientAddress,
+            @Nullable Consumer<Principal> setPrincipal,
+            AddressTickets tickets) {
+        this.setPrincipal = setPrincipal;
         this.next = next;
         this.setClientAddress = setClientAddress;
         this.tickets = tickets;
@@ -76,16 +91,21 @@ final class RelayedConnection implements ConnectionHandler {
         next.closed(connection, why);
     }
 
-    /** Replaces the client's IP address; the result is false if it is too late. Any thread. */
-    CompletableFuture<Boolean> actFrom(String address) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    if (!addressIsFinal) {
-                        setClientAddress.accept(address.contains(":") ? "[" + address + "]" : address);
-                    }
-                    return !addressIsFinal;
-                },
-                connection.loop());
+    /** Replaces the client's IP address and, unless that is null, its user. The result is false if nothing changed. Any thread. */
+    CompletableFuture<Boolean> actFrom(String address, @Nullable String user) {
+        return CompletableFuture.supplyAsync(() -> !addressIsFinal && replace(address, user), connection.loop());
+    }
+
+    private boolean replace(String address, @Nullable String user) {
+        if (user != null) {
+            if (setPrincipal == null) {
+                return false;
+            }
+            setPrincipal.accept(Principal.user(user));
+            connection.loop().schedule(connection::close, VOUCHED_USER_MS);
+        }
+        setClientAddress.accept(address.contains(":") ? "[" + address + "]" : address);
+        return true;
     }
 
     private void keepAddress() {

@@ -5,18 +5,24 @@ import io.flotilla.client.connection.Relay;
 import io.flotilla.wire.message.AddressTicketResponse;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Has the console's broker vouch for the IP address of a browser. Thread-safe. */
+/** Has the console's broker vouch for the IP address of a browser, and for its user unless that is null. Thread-safe. */
 @NullMarked
-public record BrowserRelay(Broker broker, String address) implements Relay {
+public record BrowserRelay(
+        Broker broker, String address, @Nullable String user) implements Relay {
     @Override
     public CompletableFuture<?> vouch(AddressTicketResponse ticket, int timeoutMs) {
-        return broker.vouchForAddress(ticket, address, timeoutMs);
+        return user == null
+                ? broker.vouchForAddress(ticket, address, timeoutMs)
+                : broker.vouchForUser(ticket, address, user, timeoutMs);
     }
 
-    /** During an upgrade the console keeps working, unless that would bypass an ACL. */
+    /** During an upgrade the console keeps working, unless that would bypass an ACL or act with the broker's certificate. */
     @Override
     public boolean allowsOlderBrokers() {
-        return broker.image().acls().all().stream().allMatch(acl -> acl.hosts().isAny());
+        return user == null
+                && broker.image().acls().all().stream()
+                        .allMatch(acl -> acl.hosts().isAny());
     }
 }

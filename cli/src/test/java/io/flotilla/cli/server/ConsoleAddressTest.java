@@ -72,7 +72,8 @@ class ConsoleAddressTest extends CommandFixture {
             brokers.add(Broker.start(config));
             if (id == 1) {
                 console = Console.start(
-                        ConsoleSettings.of(config).orElseThrow(), browser -> new BrowserRelay(brokers.get(0), browser));
+                        ConsoleSettings.of(config).orElseThrow(),
+                        (browser, user) -> new BrowserRelay(brokers.get(0), browser, user));
             }
         }
         for (Broker broker : brokers) {

@@ -48,9 +48,11 @@ public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
     /**
      * The credentials for SASL.
      *
-     * @param mechanism PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
+     * @param mechanism PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, or OAUTHBEARER with a token as the password
      */
     public record Login(String mechanism, String user, String password) {
+        public static final String BEARER = "OAUTHBEARER";
+
         @Override
         public String toString() {
             return user + " by " + mechanism;

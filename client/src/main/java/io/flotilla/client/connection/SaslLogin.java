@@ -36,7 +36,10 @@ final class SaslLogin {
         handshake();
         Optional<ScramMechanism> scram = ScramMechanism.ofName(login.mechanism());
         if (scram.isEmpty()) {
-            exchange("\0" + login.user() + "\0" + login.password());
+            exchange(
+                    isBearer()
+                            ? "n,,\1auth=Bearer " + login.password() + "\1\1"
+                            : "\0" + login.user() + "\0" + login.password());
             return lifetimeMs;
         }
         ScramClient client = new ScramClient(
@@ -47,6 +50,10 @@ final class SaslLogin {
             throw refused(e.getMessage() + "; this may not be the broker that you meant");
         }
         return lifetimeMs;
+    }
+
+    private boolean isBearer() {
+        return login.mechanism().equals(ClientSecurity.Login.BEARER);
     }
 
     private void handshake() {
@@ -67,7 +74,8 @@ final class SaslLogin {
         SaslAuthenticateResponse response = connection.call(
                 new SaslAuthenticateRequest(token.getBytes(UTF_8)), SaslAuthenticateResponse.class, timeoutMs);
         if (response.errorCode() == ErrorCode.SASL_AUTHENTICATION_FAILED.code()) {
-            throw refused("the user name or the password is wrong");
+            throw refused(
+                    isBearer() ? String.valueOf(response.errorMessage()) : "the user name or the password is wrong");
         }
         ClientException.check(response.errorCode(), "logging in to " + address, response.errorMessage());
         lifetimeMs = response.sessionLifetimeMs();

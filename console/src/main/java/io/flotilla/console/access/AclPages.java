@@ -1,10 +1,10 @@
 package io.flotilla.console.access;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Acls;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;
-import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -16,7 +16,11 @@ public final class AclPages {
     private AclPages() {}
 
     public static void addTo(Router router) {
-        router.get("/acls", visit -> visit.page("access/acls", Part.load(() -> Paging.of(visit, list(visit)))));
+        router.get(
+                "/acls",
+                visit -> visit.page(
+                        "access/acls",
+                        visit.may().loadWithCluster(Operation.DESCRIBE, () -> Paging.of(visit, list(visit)))));
         router.post("/acls", AclPages::create);
         router.get("/acls/delete", AclPages::confirm);
         router.post("/acls/delete", AclPages::delete);

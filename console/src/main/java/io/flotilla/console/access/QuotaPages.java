@@ -1,9 +1,9 @@
 package io.flotilla.console.access;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Quotas;
 import io.flotilla.console.web.Paging;
-import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -23,7 +23,11 @@ public final class QuotaPages {
     public record Row(Quota quota, String limit) {}
 
     public static void addTo(Router router) {
-        router.get("/quotas", visit -> visit.page("access/quotas", Part.load(() -> Paging.of(visit, list(visit)))));
+        router.get(
+                "/quotas",
+                visit -> visit.page(
+                        "access/quotas",
+                        visit.may().loadWithCluster(Operation.DESCRIBE_CONFIGS, () -> Paging.of(visit, list(visit)))));
         router.post("/quotas", QuotaPages::set);
         router.get("/quotas/delete", QuotaPages::confirm);
         router.post("/quotas/delete", QuotaPages::delete);

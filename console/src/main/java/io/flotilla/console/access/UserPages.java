@@ -1,10 +1,10 @@
 package io.flotilla.console.access;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Users;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;
-import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -18,7 +18,11 @@ public final class UserPages {
     public record Row(String name, String mechanisms) {}
 
     public static void addTo(Router router) {
-        router.get("/users", visit -> visit.page("access/users", Part.load(() -> Paging.of(visit, list(visit)))));
+        router.get(
+                "/users",
+                visit -> visit.page(
+                        "access/users",
+                        visit.may().loadWithCluster(Operation.DESCRIBE, () -> Paging.of(visit, list(visit)))));
         router.post("/users", UserPages::create);
         router.get("/users/delete", UserPages::confirm);
         router.post("/users/delete", UserPages::delete);

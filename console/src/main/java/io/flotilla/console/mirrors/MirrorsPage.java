@@ -1,6 +1,7 @@
 package io.flotilla.console.mirrors;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorState;
@@ -24,7 +25,8 @@ public final class MirrorsPage {
     }
 
     private static Response show(Visit visit) {
-        Part<MirrorStatus> status = Part.load(() -> new Mirrors(visit.client()).status());
+        Part<MirrorStatus> status =
+                visit.may().loadWithCluster(Operation.DESCRIBE, () -> new Mirrors(visit.client()).status());
         return visit.page("mirrors/list", status);
     }
 

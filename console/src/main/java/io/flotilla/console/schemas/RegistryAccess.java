@@ -11,7 +11,7 @@ import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.net.tls.StorePassword;
 import io.flotilla.broker.net.tls.TlsEngines;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Visit;
@@ -23,8 +23,6 @@ import io.flotilla.schemas.client.RegistryHttp;
 import io.flotilla.schemas.client.RegistryUrls;
 import io.flotilla.schemas.client.Subjects;
 import io.flotilla.schemas.model.SchemaLimits;
-import io.flotilla.wire.message.DescribeClusterRequest;
-import io.flotilla.wire.message.DescribeClusterResponse;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -64,6 +62,7 @@ public final class RegistryAccess {
     private @Nullable RegistryHttp http;
 
     private @Nullable TlsEngines trusted;
+    private boolean hasOwnKey;
 
     private RegistryAccess(
             List<String> urls,
@@ -150,8 +149,9 @@ public final class RegistryAccess {
         if (!isOn()) {
             throw Refusal.notFound("This broker has no schema registry.");
         }
-        if (outside) {
-            requireOnCluster(visit.client(), right);
+        if (outside && !visit.may().confirmedOnCluster(right)) {
+            throw Refusal.denied(
+                    "The console uses an outside schema registry. For this, you need " + right + " on the cluster.");
         }
         try {
             return calls.apply(client(visit));
@@ -164,34 +164,48 @@ public final class RegistryAccess {
         }
     }
 
-    private static void requireOnCluster(KafkaClient client, Operation right) {
-        DescribeClusterRequest request = DescribeClusterRequest.builder()
-                .includeClusterAuthorizedOperations(true)
-                .build();
-        int allowed = client.retrying(() -> client.call(request, DescribeClusterResponse.class))
-                .clusterAuthorizedOperations();
-        if ((allowed & (1 << right.code())) == 0) {
-            throw Refusal.denied(
-                    "The console uses an outside schema registry. For this, you need " + right + " on the cluster.");
+    /** Whether the user may register a version of this subject or, if it is empty, of any. */
+    boolean mayRegister(Visit visit, String subject) {
+        if (outside) {
+            return visit.may().onCluster(Operation.ALTER);
         }
+        // The broker's registry applies the ACLs of the subject's topic, which need not exist.
+        String topic = subject.replaceFirst("^:\\.[^:]*:", "").replaceFirst("(?<=.)-(key|value)$", "");
+        return subject.isEmpty()
+                ? visit.may().onAnyTopic(Operation.WRITE) || visit.may().createTopics()
+                : visit.may().onTopic(Operation.WRITE, topic);
     }
 
     private RegistryClient client(Visit visit) {
         if (outside) {
-            return new RegistryClient(http().with(outsideHeaders));
+            return new RegistryClient(http(false).with(outsideHeaders));
         }
         Map<String, String> headers = new HashMap<>();
         headers.put(RelayedAddress.HEADER, RelayedAddress.vouchFor(visit.address()));
-        visit.login()
-                .ifPresent(login ->
-                        headers.put("Authorization", RegistryUrls.basic(login.user() + ":" + login.password())));
-        return new RegistryClient(http().with(headers));
+        ClientSecurity.Login login = visit.identity().login();
+        if (login != null) {
+            headers.put(
+                    "Authorization",
+                    login.mechanism().equals(ClientSecurity.Login.BEARER)
+                            ? RegistryUrls.bearer(login.password())
+                            : RegistryUrls.basic(login.user() + ":" + login.password()));
+        }
+        String vouched = visit.identity().vouchedUser();
+        if (vouched != null) {
+            headers.put(RelayedAddress.USER_HEADER, RelayedAddress.vouchForUser(vouched));
+        }
+        return new RegistryClient(http(vouched != null).with(headers));
     }
 
-    private synchronized RegistryHttp http() {
+    /** A registry may demand a certificate. The broker's goes only with a header that names the user. */
+    private synchronized RegistryHttp http(boolean withOwnKey) {
         TlsEngines current = ownTls == null ? null : ownTls.engines();
-        if (http == null || !Objects.equals(current, trusted)) {
-            http = new RegistryHttp(urls, current == null ? outsideTrust : current.anonymousClient(), TIMEOUT);
+        if (http == null || !Objects.equals(current, trusted) || withOwnKey != hasOwnKey) {
+            SSLContext context = current == null
+                    ? outsideTrust
+                    : withOwnKey ? current.clientWithOwnKey() : current.anonymousClient();
+            http = new RegistryHttp(urls, context, TIMEOUT);
+            hasOwnKey = withOwnKey;
             trusted = current;
         }
         return http;

@@ -34,14 +34,15 @@ public final class SchemaPages {
     public record Row(String subject, @Nullable SchemaVersion newest) {}
 
     /** The subjects, if a registry is on. */
-    public record Overview(boolean on, Paging<Row> rows) {}
+    public record Overview(boolean on, Paging<Row> rows, boolean mayRegister) {}
 
     /** One version, with its difference from the one that the parameter {@code compare} names, if any. */
     public record Subject(
             SchemaVersion shown,
             List<Integer> versions,
             String compatibility,
-            @Nullable Diff diff) {}
+            @Nullable Diff diff,
+            boolean mayRegister) {}
 
     /**
      * The form for a new version.
@@ -63,7 +64,7 @@ public final class SchemaPages {
     public static void addTo(Router router, RegistryAccess access) {
         SchemaPages pages = new SchemaPages(access);
         router.get("/schemas", pages::list);
-        router.get("/schema", visit -> access.use(visit, Operation.DESCRIBE, registry -> show(visit, registry)));
+        router.get("/schema", visit -> access.use(visit, Operation.DESCRIBE, registry -> pages.show(visit, registry)));
         router.get("/new-schema", visit -> access.use(visit, Operation.DESCRIBE, registry -> form(visit, registry)));
         router.post(
                 "/schemas/check", visit -> access.use(visit, Operation.DESCRIBE, registry -> check(visit, registry)));
@@ -91,7 +92,8 @@ public final class SchemaPages {
         Paging<Row> rows = access.isOn()
                 ? access.use(visit, Operation.DESCRIBE, registry -> rows(visit, registry))
                 : Paging.of(visit, List.of());
-        return visit.page("schemas/list", new Overview(access.isOn(), rows));
+        return visit.page(
+                "schemas/list", new Overview(access.isOn(), rows, access.isOn() && access.mayRegister(visit, "")));
     }
 
     private static Paging<Row> rows(Visit visit, RegistryClient registry) {
@@ -127,7 +129,7 @@ public final class SchemaPages {
         }
     }
 
-    private static Response show(Visit visit, RegistryClient registry) {
+    private Response show(Visit visit, RegistryClient registry) {
         String subject = subject(visit);
         SchemaVersion shown = registry.version(
                 subject, (int) visit.number("version", 1, Integer.MAX_VALUE).orElse(RegistryClient.LATEST));
@@ -136,7 +138,10 @@ public final class SchemaPages {
                 compare == 0 ? null : diff(registry.version(subject, compare).schema(), shown.schema());
         List<Integer> versions = List.copyOf(
                 RegistryClient.find(() -> registry.versions(subject, false)).orElseGet(TreeSet::new));
-        return visit.page("schemas/subject", new Subject(shown, versions, registry.compatibility(subject), diff));
+        return visit.page(
+                "schemas/subject",
+                new Subject(
+                        shown, versions, registry.compatibility(subject), diff, access.mayRegister(visit, subject)));
     }
 
     private static Response form(Visit visit, RegistryClient registry) {

@@ -1,6 +1,5 @@
 package io.flotilla.console.web;
 
-import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Lends clients to requests, and keeps a few between them so that a page need not log in to every broker. Thread-safe. */
 public final class Clients implements AutoCloseable {
@@ -27,17 +25,19 @@ public final class Clients implements AutoCloseable {
     /** Connects to the cluster as a user, or as nobody, from a browser's IP address. Throws {@link ClientException}. */
     @FunctionalInterface
     public interface Connector {
-        KafkaClient connect(ClientSecurity.@Nullable Login login, String address);
+        KafkaClient connect(Identity identity, String address);
     }
 
-    /** A client that only its session may use, and only from one address. */
+    /** A client that only its session may use, and only from one address and with one token. */
     final class Lease {
         private final Session owner;
+        private final Identity identity;
         private final String address;
         private final KafkaClient client;
         private boolean expired;
 
-        private Lease(Session owner, String address, KafkaClient client) {
+        private Lease(Session owner, Identity identity, String address, KafkaClient client) {
+            this.identity = identity;
             this.owner = owner;
             this.address = address;
             this.client = client;
@@ -56,18 +56,19 @@ public final class Clients implements AutoCloseable {
         this.connector = connector;
     }
 
-    Lease lease(Session session, ClientSecurity.@Nullable Login login, String address) {
-        return takeIdle(session, address).orElseGet(() -> {
-            Lease lease = new Lease(session, address, connector.connect(login, address));
+    Lease lease(Session session, Identity identity, String address) {
+        return takeIdle(session, identity, address).orElseGet(() -> {
+            Lease lease = new Lease(session, identity, address, connector.connect(identity, address));
             CompletableFuture.delayedExecutor(MAX_AGE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(() -> expire(lease));
             return lease;
         });
     }
 
-    private synchronized Optional<Lease> takeIdle(Session session, String address) {
+    private synchronized Optional<Lease> takeIdle(Session session, Identity identity, String address) {
         Optional<Lease> found = idle.stream()
-                .filter(lease -> lease.owner.equals(session) && lease.address.equals(address))
+                .filter(lease ->
+                        lease.owner.equals(session) && lease.identity.equals(identity) && lease.address.equals(address))
                 .findFirst();
         found.ifPresent(idle::remove);
         return found;

@@ -41,6 +41,12 @@ public final class Rights {
         return allows(operations("cluster", () -> clusterOperations(visit.client())), operation);
     }
 
+    /** For the rare guard that no broker backs: asks now, and throws {@link ClientException} instead of guessing. */
+    public boolean confirmedOnCluster(Operation operation) {
+        int operations = visit.client().retrying(() -> clusterOperations(visit.client()));
+        return operations != UNKNOWN && allows(operations, operation);
+    }
+
     /** Costs one request, and a denial if the user may not describe the topic; for many or unknown topics use {@link #onListedTopic}. */
     public boolean onTopic(Operation operation, String topic) {
         List<MetadataRequest.Topic> asked =

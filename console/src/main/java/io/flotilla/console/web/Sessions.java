@@ -47,7 +47,7 @@ final class Sessions {
         return Optional.ofNullable(open.get(token)).map(Open::session);
     }
 
-    synchronized void remove(String token) {
-        open.remove(token);
+    synchronized Optional<Session> remove(String token) {
+        return Optional.ofNullable(open.remove(token)).map(Open::session);
     }
 }

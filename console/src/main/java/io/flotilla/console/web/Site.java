@@ -37,8 +37,8 @@ public final class Site implements Function<Request, Response> {
     }
 
     private Response visit(Request request) {
-        Optional<Session> session = request.path().equals(Logins.LOGIN) ? Optional.empty() : logins.session(request);
-        try (Visit visit = new Visit(request, session.orElse(anonymous), policy.readOnly())) {
+        Optional<Session> session = Logins.isLoginPath(request.path()) ? Optional.empty() : logins.session(request);
+        try (Visit visit = new Visit(request, session.orElse(anonymous), policy)) {
             try {
                 visit.readParameters();
                 return policy.needsLogin() && session.isEmpty() ? beforeLogin(visit) : route(visit);
@@ -53,11 +53,11 @@ public final class Site implements Function<Request, Response> {
     }
 
     private Response beforeLogin(Visit visit) {
-        if (!visit.path().equals(Logins.LOGIN)) {
+        if (!Logins.isLoginPath(visit.path())) {
             return logins.logOut(visit);
         }
         if (!visit.isAction()) {
-            return logins.form(visit);
+            return logins.page(visit);
         }
         requireOwnForm(visit);
         return logins.logIn(visit);
@@ -78,10 +78,14 @@ public final class Site implements Function<Request, Response> {
     }
 
     /** Anyone who reaches the console can read the login form's token, so the origin must be right too. */
-    private static void requireOwnForm(Visit visit) {
+    private void requireOwnForm(Visit visit) {
         String origin = visit.request().header("origin");
-        if (!origin.isEmpty() && !origin.endsWith("://" + visit.request().header("host"))) {
-            throw new Refusal(403, "This form came from another site. A proxy must pass on the Host header unchanged.");
+        if (!origin.isEmpty()
+                && !origin.equals(policy.externalUrl())
+                && !origin.endsWith("://" + visit.request().header("host"))) {
+            throw new Refusal(
+                    403,
+                    "This form came from another site. A proxy must pass on the Host header unchanged, or console.external.url must name it.");
         }
         if (!Tokens.equal(visit.csrfToken(), visit.text("csrf"))) {
             throw new Refusal(403, "This form has expired. Reload the page and try again.");

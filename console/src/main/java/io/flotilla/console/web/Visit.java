@@ -5,7 +5,6 @@ import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.flotilla.broker.http.server.Request;
 import io.flotilla.broker.http.server.Response;
-import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -27,15 +26,15 @@ public final class Visit implements AutoCloseable {
 
     private final Request request;
     private final Session session;
-    private final boolean readOnly;
+    private final Policy policy;
     private final Map<String, List<String>> parameters = new LinkedHashMap<>();
     private Map<String, String> variables = Map.of();
     private Clients.@Nullable Lease lease;
 
-    Visit(Request request, Session session, boolean readOnly) {
+    Visit(Request request, Session session, Policy policy) {
         this.request = request;
         this.session = session;
-        this.readOnly = readOnly;
+        this.policy = policy;
     }
 
     void readParameters() {
@@ -88,8 +87,8 @@ public final class Visit implements AutoCloseable {
     }
 
     /** Returns the user's credentials, which only this cluster may see. */
-    public Optional<ClientSecurity.Login> login() {
-        return session.login();
+    public Identity identity() {
+        return session.identity();
     }
 
     /** Returns the browser's IP address. */
@@ -97,8 +96,13 @@ public final class Visit implements AutoCloseable {
         return request.remoteHost();
     }
 
+    /** Whether the console needs a login that this browser lacks. Such a visit must not reach the cluster. */
+    public boolean lacksLogin() {
+        return policy.needsLogin() && user().isEmpty();
+    }
+
     public boolean readOnly() {
-        return readOnly;
+        return policy.readOnly();
     }
 
     public String csrfToken() {

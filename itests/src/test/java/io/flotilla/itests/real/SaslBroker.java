@@ -2,6 +2,9 @@ package io.flotilla.itests.real;
 
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.cli.server.BrowserRelay;
+import io.flotilla.console.Console;
+import io.flotilla.console.ConsoleSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +43,12 @@ final class SaslBroker implements AutoCloseable {
     void start() throws Exception {
         broker = Broker.start(config);
         broker.ready().get(60, TimeUnit.SECONDS);
+    }
+
+    /** Starts the console that the properties describe. The caller closes it. */
+    Console startConsole() throws IOException {
+        return Console.start(
+                ConsoleSettings.of(config).orElseThrow(), (browser, user) -> new BrowserRelay(broker, browser, user));
     }
 
     /** The settings of a Java client that logs in with a password. */

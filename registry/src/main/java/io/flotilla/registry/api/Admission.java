@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.http.server.HostNames;
+import io.flotilla.broker.http.server.RelayedAddress;
 import io.flotilla.broker.http.server.Request;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.authn.Authenticator;
@@ -13,6 +14,7 @@ import io.flotilla.broker.security.authn.SaslStep;
 import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryException.Code;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -46,6 +48,10 @@ public final class Admission {
     /** Returns the sender; throws or fails with a {@link RegistryException}. */
     CompletableFuture<Principal> admit(Request request) {
         refuseWebPages(request);
+        Optional<String> vouched = RelayedAddress.userOf(request);
+        if (vouched.isPresent()) {
+            return completedFuture(Principal.user(vouched.get()));
+        }
         if (!authenticator.settings().protocol().usesSasl()) {
             return completedFuture(authenticator
                     .identify(request.certificate(), request.remoteHost())

@@ -6,6 +6,7 @@ import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** The properties of the web console. The module {@code console} reads them and checks them against the listeners. */
@@ -41,6 +42,36 @@ public final class ConsoleProperties {
             .byDefault("28800000")
             .doc("How long a login to the console lasts, in milliseconds.");
 
+    public static final Property<String> EXTERNAL_URL = Property.parsed(
+                    "console.external.url", ValueType.STRING, "a URL without a path", ConsoleProperties::origin)
+            .emptyIsUnset()
+            .doc("Where browsers see the console behind a proxy, such as `https://console.example.com`.");
+
+    public static final Property<Boolean> CERTIFICATE_LOGIN = Property.bool("console.certificate.login")
+            .byDefault("false")
+            .doc("Whether users log in with [client certificates](../operate/console.md#client-certificates).");
+
+    public static final Property<String> OIDC_CLIENT_ID = Property.text("console.oidc.client.id")
+            .emptyIsUnset()
+            .doc(
+                    "The console's client id for [single sign-on](../operate/console.md#single-sign-on). Unset: that is off.");
+
+    public static final Property<Secret> OIDC_CLIENT_SECRET =
+            Property.secret("console.oidc.client.secret").doc("That client's secret. Unset: a public client.");
+
+    public static final Property<String> OIDC_ISSUER = Property.text("console.oidc.issuer.url")
+            .emptyIsUnset()
+            .doc("The issuer at which users log in. Unset: the listener's `sasl.oauthbearer.expected.issuer`.");
+
+    public static final Property<List<String>> OIDC_SCOPES = Property.parsed(
+                    "console.oidc.scopes", ValueType.LIST, "a comma-separated list", Parsers::items)
+            .emptyIsUnset()
+            .doc("Scopes to ask for besides `openid`, such as `offline_access`.");
+
+    public static final Property<String> OIDC_AUDIENCE = Property.text("console.oidc.audience")
+            .emptyIsUnset()
+            .doc("The parameter `audience` of a login, for issuers that need it.");
+
     public static final Property<String> REGISTRY_URL = Property.parsed(
                     "console.schema.registry.url",
                     ValueType.STRING,
@@ -68,12 +99,28 @@ public final class ConsoleProperties {
             ALLOW_UNAUTHENTICATED,
             CLIENT_LISTENER,
             SESSION_LIFETIME_MS,
+            EXTERNAL_URL,
+            CERTIFICATE_LOGIN,
+            OIDC_CLIENT_ID,
+            OIDC_CLIENT_SECRET,
+            OIDC_ISSUER,
+            OIDC_SCOPES,
+            OIDC_AUDIENCE,
             REGISTRY_URL,
             REGISTRY_USER_INFO,
             REGISTRY_TOKEN,
             REGISTRY_TRUSTSTORE);
 
     private ConsoleProperties() {}
+
+    /** Returns the URL as browsers write it in the header Origin. */
+    private static String origin(String url) {
+        String origin = url.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
+        if (!origin.matches("https?://([a-z0-9.-]+|\\[[0-9a-f:]+])(:\\d{1,5})?")) {
+            throw new IllegalArgumentException("write https://HOST or https://HOST:PORT; the console must be at /");
+        }
+        return origin.replaceFirst(origin.startsWith("https:") ? ":443$" : ":80$", "");
+    }
 
     /** Whoever may describe the broker sees this value. */
     private static String withoutCredentials(String urls) {

@@ -104,13 +104,25 @@ public final class TlsEngines implements DialingEngines {
 
     /** Returns a context for a client in this process. It trusts what the listener trusts and the listener's own chains, and has no key. */
     public SSLContext anonymousClient() {
+        return localClient(false);
+    }
+
+    /** Like {@link #anonymousClient}, but presents the listener's certificate. Its user must not act with that certificate's rights. */
+    public SSLContext clientWithOwnKey() {
+        return localClient(true);
+    }
+
+    private SSLContext localClient(boolean withKey) {
         try {
             List<X509Certificate> anchors = new ArrayList<>(material.keys().certificates());
             X509TrustManager trusted =
                     (X509TrustManager) KeyStores.trusting(material.trusted()).getTrustManagers()[0];
             anchors.addAll(List.of(trusted.getAcceptedIssuers()));
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, KeyStores.trusting(anchors).getTrustManagers(), null);
+            context.init(
+                    withKey ? material.keys().managers().getKeyManagers() : null,
+                    KeyStores.trusting(anchors).getTrustManagers(),
+                    null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this JDK has no TLS", e);
