@@ -12,7 +12,7 @@
     </form>
     <section class="card">
       @if(model.get().total() > 0)
-        <div class="table"><table class="tight">
+        <div class="table"><table>
           <thead><tr><th>User</th><th>Operation</th><th>Resource</th><th class="wide-only">Host</th><th><span class="hidden-label">Actions</span></th></tr></thead>
           <tbody>
           @for(Acl acl : model.get().items())

@@ -8,7 +8,7 @@
   @if(!model.isMissing())
     <section class="card">
       @if(model.get().total() > 0)
-        <div class="table"><table class="tight">
+        <div class="table"><table>
           <thead><tr><th>Applies to</th><th>Quota</th><th class="num">Limit</th><th><span class="hidden-label">Actions</span></th></tr></thead>
           <tbody>
           @for(Row row : model.get().items())

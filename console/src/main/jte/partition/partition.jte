@@ -1,3 +1,4 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.client.explain.Explanation
 @import io.flotilla.console.partition.*
 @import io.flotilla.console.web.*
@@ -12,6 +13,10 @@
     <div class="heading">
       <h1>${model.isMetadata() ? "Cluster metadata" : "Partition " + model.partition()}</h1>
       <span class="badge ${model.tone()}">${model.verdict()}</span>
+      @if(model.storeAbsent())<span class="badge warn">object store unavailable</span>@endif
+      @if(!model.isMetadata() && !visit.readOnly() && visit.may().onCluster(Operation.ALTER))
+        <a class="button push" href="${Links.partition(model.topic(), model.partition())}/move">Move replicas</a>
+      @endif
     </div>
     <div class="stack">
       <dl class="stats">

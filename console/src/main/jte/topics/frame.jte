@@ -1,4 +1,5 @@
 <%-- The heading and tabs of every page about one topic. --%>
+@import io.flotilla.broker.security.acl.Operation
 @import gg.jte.Content
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -10,9 +11,9 @@
   <div class="heading"><h1>${topic}</h1></div>
   <nav class="tabs" aria-label="This topic">
     @template.ui.tab(visit = visit, href = Links.topic(topic), label = "Partitions")
-    @template.ui.tab(visit = visit, href = Links.topic(topic) + "/records", label = "Records", nested = true)
-    @template.ui.tab(visit = visit, href = Links.topic(topic) + "/settings", label = "Settings")
-    @if(!visit.readOnly())@template.ui.tab(visit = visit, href = Links.topic(topic) + "/manage", label = "Manage")@endif
+    @if(visit.may().onTopic(Operation.READ, topic) || visit.may().onTopic(Operation.WRITE, topic))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/records", label = "Records", nested = true)@endif
+    @if(visit.may().onTopic(Operation.DESCRIBE_CONFIGS, topic))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/settings", label = "Settings")@endif
+    @if(!visit.readOnly() && (visit.may().onTopic(Operation.ALTER, topic) || visit.may().onTopic(Operation.DELETE, topic)))@template.ui.tab(visit = visit, href = Links.topic(topic) + "/manage", label = "Manage")@endif
   </nav>
   ${content}
 `)

@@ -1,3 +1,4 @@
+@import io.flotilla.client.admin.Traffic
 @import io.flotilla.console.topics.*
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -5,31 +6,43 @@
 @template.layout(visit = visit, title = "Topics", section = "Topics", content = @`
   <div class="heading">
     <h1>Topics</h1>
-    @if(!visit.readOnly())<a class="button primary push" href="/new-topic">Create topic</a>@endif
+    @if(!visit.readOnly() && visit.may().createTopics())<a class="button primary push" href="/new-topic">Create topic</a>@endif
   </div>
   <form class="toolbar" role="search" action="/topics">
     <input type="search" name="q" value="${visit.text("q")}" placeholder="Search by name" aria-label="Search by name">
     <input type="hidden" name="sort" value="${visit.text("sort")}">
     <label class="check"><input type="checkbox" name="internal" data-submit checked="${!visit.text("internal").isEmpty()}"> Show internal topics</label>
   </form>
-  <section class="card" id="topics" data-live="5000">
+  <section class="card" id="topics" data-live="3000">
     @if(model.total() > 0)
-      <div class="table"><table>
+      <div class="table"><table class="cards">
         <thead><tr>
           @template.ui.sort(visit = visit, key = "name", label = "Name")
           @template.ui.sort(visit = visit, key = "state", label = "State")
           @template.ui.sort(visit = visit, key = "partitions", label = "Partitions", number = true)
           @template.ui.sort(visit = visit, key = "replicas", label = "Replicas", number = true)
+          <th>Cleanup</th><th>Retention</th><th class="num">In</th><th class="num">Out</th>
           @template.ui.sort(visit = visit, key = "size", label = "Size", number = true)
         </tr></thead>
         <tbody>
         @for(TopicListPage.Row row : model.items())
           <tr>
-            <td class="wrap"><a href="${Links.topic(row.name())}">${row.name()}</a> @if(row.internal())<span class="badge">internal</span>@endif</td>
-            <td><span class="badge ${row.state().tone()}">${row.state().label()}</span></td>
-            <td class="num">${Formats.number(row.partitions())}</td>
-            <td class="num">${row.replicationFactor()}</td>
-            <td class="num">${Formats.bytes(row.bytes())}</td>
+            <td class="wrap">
+              <a href="${Links.topic(row.topic().name())}">${row.topic().name()}</a>
+              @if(row.topic().isInternal())<span class="badge">internal</span>@endif
+              @if(row.isTiered())<span class="badge info">tiered</span>@endif
+              @if(row.rules().isProtected())<span class="badge">protected</span>@endif
+            </td>
+            <td data-label="State"><span class="badge ${row.state().tone()}">${row.state().label()}</span>@if(!row.outage().isEmpty())<small>${row.outage()}</small>@endif</td>
+            <td data-label="Partitions" class="num">${Formats.number(row.topic().partitions().size())}</td>
+            <td data-label="Replicas" class="num">${row.replicationFactor()}</td>
+            <td data-label="Cleanup" class="words">${row.rules().policy()}</td>
+            <td data-label="Retention" class="words">${row.rules().retention()}</td>
+            <td data-label="In" class="num">${row.rate(Traffic.TopicRates::producedBytesPerSecond)}</td>
+            <td data-label="Out" class="num">${row.rate(Traffic.TopicRates::fetchedBytesPerSecond)}</td>
+            <td data-label="Size" class="num">
+              @if(row.sizes() == null)–@else@template.topics.size(total = row.sizes().totalBytes(), local = row.sizes().bytes(), tiered = row.sizes().remoteBytes())@endif
+            </td>
           </tr>
         @endfor
         </tbody>

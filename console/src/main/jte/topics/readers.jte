@@ -9,14 +9,14 @@
   <p class="body muted">None yet. A group appears here once it has a member or a committed offset in this topic.</p>
 @else
   <div class="table"><table>
-    <thead><tr><th>Group</th><th>Type</th><th>State</th><th class="num">Members</th><th class="num">Lag in this topic</th></tr></thead>
+    <thead><tr><th>Group</th><th class="wide-only">Type</th><th>State</th><th class="num wide-only">Members</th><th class="num">Lag in this topic</th></tr></thead>
     <tbody>
     @for(Group group : readers.groups())
       <tr>
         <td class="wrap"><a href="${Links.group(group.id())}">${group.id()}</a></td>
-        <td>${group.type().toString()}</td>
+        <td class="wide-only">${group.type().toString()}</td>
         <td>${group.state()}</td>
-        <td class="num">${Formats.number(group.members().size())}</td>
+        <td class="num wide-only">${Formats.number(group.members().size())}</td>
         <td class="num">${Formats.number(group.lag())}</td>
       </tr>
     @endfor

@@ -1,9 +1,10 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.client.topics.TopicDetails
 @import io.flotilla.console.topics.*
 @import io.flotilla.console.web.*
 @param Visit visit
 @param TopicPage.Model model
-!{TopicDetails topic = model.topic();}
+!{TopicDetails topic = model.topic(); boolean linked = visit.may().onCluster(Operation.DESCRIBE);}
 @template.topics.frame(visit = visit, topic = topic.name(), content = @`
   <div class="stack" id="topic" data-live="3000">
     @if(model.mirror() != null)
@@ -12,15 +13,26 @@
         Link <a href="/mirrors">${model.mirror().link()}</a> copies it from cluster <span class="mono">${model.mirror().sourceClusterId()}</span>.
       </p>
     @endif
+    @if(model.isTiered() || model.rules().isProtected())
+      <p class="row muted">
+        @if(model.isTiered())<span><span class="badge info">tiered</span> Its history is in the object store. Records that are also on disk count once in the total.</span>@endif
+        @if(model.rules().isProtected())<span><span class="badge">protected</span> The brokers refuse to delete or trim it.</span>@endif
+      </p>
+    @endif
     <dl class="stats">
       <div><dt>Partitions</dt><dd>${Formats.number(topic.partitions().size())}</dd></div>
       <div><dt>Replicas</dt><dd>${topic.replicationFactor()}</dd></div>
-      <div><dt>Size of one copy</dt><dd>${Formats.bytes(topic.bytes())}</dd></div>
+      <div><dt>${model.isTiered() ? "Total size" : "Size of one copy"}</dt><dd>${Formats.bytes(topic.totalBytes())}</dd></div>
+      @if(model.isTiered())
+        <div><dt>Local</dt><dd>${Formats.bytes(topic.bytes())}</dd></div>
+        <div><dt>Tiered</dt><dd>${Formats.bytes(topic.remoteBytes())}</dd></div>
+      @endif
+      <div><dt>Retention</dt><dd>${model.rules().retention()}</dd></div>
       @if(model.offsets() != null)<div><dt>Offsets in use</dt><dd>${Formats.number(model.offsets())}</dd></div>@endif
     </dl>
     <section class="card">
-      <header><h2>Partitions</h2><span class="muted">Open one to see its Raft group.</span></header>
-      <div class="table"><table>
+      <header><h2>Partitions</h2>@if(linked)<span class="muted">Open one to see its Raft group.</span>@endif</header>
+      <div class="table"><table class="cards">
         <thead><tr>
           <th>Partition</th><th>State</th><th>Leader</th><th>Replicas</th>
           <th class="num">First offset</th><th class="num">Next offset</th><th class="num">Size</th>
@@ -29,17 +41,19 @@
         @for(TopicDetails.Partition partition : model.partitions().items())
           !{Replication state = Replication.of(partition);}
           <tr>
-            <td><a href="${Links.partition(topic.name(), partition.number())}">Partition ${partition.number()}</a></td>
-            <td><span class="badge ${state.tone()}">${state.label()}</span></td>
-            <td>${Formats.number(partition.leader())}</td>
-            <td>
+            <td>@if(linked)<a href="${Links.partition(topic.name(), partition.number())}">Partition ${partition.number()}</a>@else Partition ${partition.number()}@endif</td>
+            <td data-label="State"><span class="badge ${state.tone()}">${state.label()}</span></td>
+            <td data-label="Leader">${Formats.number(partition.leader())}</td>
+            <td data-label="Replicas" class="words">
               @for(int broker : partition.replicas())
-                @if(partition.inSync().contains(broker))<span class="badge">${broker}</span>@else<span class="badge warn">${broker} out of sync</span>@endif
+                @if(!model.up().contains(broker))<span class="badge bad">broker ${broker} is down</span>
+                @elseif(partition.leader() == null || partition.inSync().contains(broker))<span class="badge">${broker}</span>
+                @else<span class="badge warn">broker ${broker} is behind</span>@endif
               @endfor
             </td>
-            <td class="num">${Formats.number(partition.start())}</td>
-            <td class="num">${Formats.number(partition.end())}</td>
-            <td class="num">${Formats.bytes(partition.bytes())}</td>
+            <td data-label="First offset" class="num">${Formats.number(partition.start())}</td>
+            <td data-label="Next offset" class="num">${Formats.number(partition.end())}</td>
+            <td data-label="Size" class="num">@template.topics.size(total = partition.totalBytes(), local = partition.bytes(), tiered = partition.remoteBytes())</td>
           </tr>
         @endfor
         </tbody>

@@ -20,7 +20,7 @@
           <tbody>
           @for(Transaction transaction : paging.items())
             <tr>
-              <td class="wrap">${transaction.id()}</td>
+              <td class="wrap"><a href="${Links.transaction(transaction.id())}">${transaction.id()}</a></td>
               <td><span class="badge info">${transaction.state()}</span></td>
               <td class="num">${transaction.startTimeMs() < 0 ? "–" : Amounts.duration(Duration.ofMillis(Math.max(0, now - transaction.startTimeMs())))}</td>
               <td class="num wide-only">${Amounts.duration(Duration.ofMillis(transaction.timeoutMs()))}</td>
@@ -40,7 +40,7 @@
       @endif
     </section>
     @if(paging.total() > 0)
-      <p class="muted">Consumers with <code>read_committed</code> wait behind an open transaction until it ends or times out. <code>flotilla transaction abort ID</code> ends one now.</p>
+      <p class="muted">Consumers with <code>read_committed</code> wait behind an open transaction until it ends or times out. Open one to see or abort it.</p>
     @endif
   </div>
 `)

@@ -6,6 +6,8 @@ request
   topics             []Topic?        # null: all, that of the cluster metadata included
     name             string
     partitions       []int32
+  brief              bool tag 0      # leave out replicas that are open, do not move, and have no problem, loss or open transaction;
+                                     # never that of the cluster metadata. An older broker leaves out none.
 
 response
   errorCode          int16
@@ -58,3 +60,4 @@ response
     txnFirstOffset   int64    = -1 tag 3
     txnAgeMs         int64    = -1 tag 4
     storeProblem     string?  = null tag 5   # why the broker cannot use the object store, if the partition is tiered
+  omitted            int32 tag 0     # how many replicas a brief answer leaves out

@@ -3,6 +3,7 @@ api 65 DescribeTransactions versions 0 flexible 0+
 
 request
   transactionalIds  []string
+  includeAuthorizedOperations bool tag 10000   # Flotilla's own, for the console
 
 response
   throttleTimeMs            int32
@@ -17,3 +18,4 @@ response
     topics                  []Topic
       topic                 string
       partitions            []int32
+    authorizedOperations    int32 = -2147483648 tag 10000   # on the transactional id, as in KIP-430; only if asked for

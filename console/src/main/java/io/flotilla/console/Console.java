@@ -15,8 +15,13 @@ import io.flotilla.client.connection.Relay;
 import io.flotilla.console.access.AclPages;
 import io.flotilla.console.access.QuotaPages;
 import io.flotilla.console.access.UserPages;
+import io.flotilla.console.brokers.BrokerActions;
+import io.flotilla.console.brokers.BrokerPages;
+import io.flotilla.console.brokers.BrokerSettingsPages;
 import io.flotilla.console.groups.GroupPages;
 import io.flotilla.console.mirrors.MirrorsPage;
+import io.flotilla.console.moves.MovePages;
+import io.flotilla.console.moves.PartitionMove;
 import io.flotilla.console.overview.OverviewPage;
 import io.flotilla.console.partition.PartitionPage;
 import io.flotilla.console.records.RecordPages;
@@ -35,6 +40,7 @@ import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +72,20 @@ public final class Console implements AutoCloseable {
         this.server = server;
     }
 
+    /** Returns the path of every page, in which {@code {name}} stands for one segment. */
+    public static List<String> pages() {
+        return routes(RegistryAccess.own(null, null)).pages();
+    }
+
     /** Every page of the console. */
     private static Router routes(RegistryAccess registry) {
         Router router = new Router();
         OverviewPage.addTo(router);
+        BrokerPages.addTo(router);
+        BrokerSettingsPages.addTo(router);
+        BrokerActions.addTo(router);
+        MovePages.addTo(router);
+        PartitionMove.addTo(router);
         TopicListPage.addTo(router);
         TopicPage.addTo(router);
         TopicSettingsPage.addTo(router);

@@ -208,7 +208,11 @@ final class ScriptedProducer {
     }
 
     DescribeTransactionsResponse.Transaction describe() {
-        return ask(COORDINATOR, new DescribeTransactionsRequest(List.of(ID)), 0, DescribeTransactionsResponse.class)
+        return ask(
+                        COORDINATOR,
+                        new DescribeTransactionsRequest(List.of(ID), false),
+                        0,
+                        DescribeTransactionsResponse.class)
                 .transactionStates()
                 .get(0);
     }

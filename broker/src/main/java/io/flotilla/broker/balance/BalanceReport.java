@@ -116,9 +116,12 @@ final class BalanceReport {
 
     private Map<Integer, Tally> tally(ClusterLoad load) {
         Map<PartitionId, List<Integer>> planned = new HashMap<>();
-        Planner.plan(load, new Planner.Scope(false, Integer.MAX_VALUE, BalanceSettings.NEVER))
-                .moves()
-                .forEach(move -> planned.put(move.partition().id(), move.target()));
+        // Planning is costly, and only the blocker of a decommission needs it.
+        if (image.brokers().keySet().stream().anyMatch(image.balance()::isLeaving)) {
+            Planner.plan(load, new Planner.Scope(false, Integer.MAX_VALUE, BalanceSettings.NEVER))
+                    .moves()
+                    .forEach(move -> planned.put(move.partition().id(), move.target()));
+        }
         Map<Integer, Tally> tallies = new HashMap<>();
         for (PartitionLoad partition : load.partitions()) {
             for (int broker : situation.assignment(partition).replicas()) {

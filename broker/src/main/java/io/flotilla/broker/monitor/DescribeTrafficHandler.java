@@ -12,6 +12,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTrafficResponse;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** DescribeTraffic (32036): this broker's throughput and commit latency, read from the counters that the metrics keep anyway. */
@@ -56,7 +57,14 @@ public final class DescribeTrafficHandler implements Handler<DescribeTrafficRequ
                 .commits(metrics.commitBuckets().entrySet().stream()
                         .map(bucket -> new DescribeTrafficResponse.Bucket(bucket.getKey(), bucket.getValue()))
                         .toList())
+                .topics(request.topicIds().stream().distinct().map(this::topic).toList())
                 .build());
+    }
+
+    private DescribeTrafficResponse.Topic topic(UUID id) {
+        return replicas.find(id)
+                .map(traffic -> new DescribeTrafficResponse.Topic(id, traffic.producedBytes(), traffic.fetchedBytes()))
+                .orElseGet(() -> new DescribeTrafficResponse.Topic(id, 0, 0));
     }
 
     @Override

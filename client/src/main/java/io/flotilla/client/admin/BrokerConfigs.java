@@ -5,9 +5,14 @@ import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class BrokerConfigs {
     private static final byte BROKER_RESOURCE = 4;
+    private static final byte LOGGER_RESOURCE = 8;
+    private static final byte SET = 0;
+    private static final byte DELETE = 1;
 
     private final KafkaClient client;
 
@@ -60,13 +68,50 @@ public final class BrokerConfigs {
 
     /** Returns all properties of a broker that is up, by name. */
     public List<Setting> describe(int broker) {
+        return describe(BROKER_RESOURCE, broker);
+    }
+
+    /** Returns the effective level of each logger of a broker that is up, by name. */
+    public SortedMap<String, String> logLevels(int broker) {
+        SortedMap<String, String> levels = new TreeMap<>();
+        describe(LOGGER_RESOURCE, broker)
+                .forEach(logger -> levels.put(logger.name(), Objects.requireNonNullElse(logger.value(), "")));
+        return levels;
+    }
+
+    /** Sets a logger's level until the broker restarts. With null, the logger follows its parent again. */
+    public void setLogLevel(int broker, String logger, @Nullable String level) {
+        requireUp(broker);
+        IncrementalAlterConfigsRequest.Config change =
+                new IncrementalAlterConfigsRequest.Config(logger, level == null ? DELETE : SET, level);
+        IncrementalAlterConfigsRequest request = new IncrementalAlterConfigsRequest(
+                List.of(new IncrementalAlterConfigsRequest.Resource(
+                        LOGGER_RESOURCE, Integer.toString(broker), List.of(change))),
+                false);
+        client.retry(() -> {
+            IncrementalAlterConfigsResponse.Resource result = client.call(
+                            broker, request, IncrementalAlterConfigsResponse.class)
+                    .responses()
+                    .get(0);
+            client.check(
+                    result.errorCode(),
+                    "setting a log level of broker " + broker,
+                    result.errorMessage(),
+                    Operation.ALTER_CONFIGS.onCluster());
+        });
+    }
+
+    private void requireUp(int broker) {
         List<Integer> up = brokers();
         if (!up.contains(broker)) {
             throw ClientException.fatal("broker " + broker + " is down or unknown; the brokers that are up are " + up);
         }
+    }
+
+    private List<Setting> describe(byte type, int broker) {
+        requireUp(broker);
         DescribeConfigsRequest request = DescribeConfigsRequest.builder()
-                .resources(
-                        List.of(new DescribeConfigsRequest.Resource(BROKER_RESOURCE, Integer.toString(broker), null)))
+                .resources(List.of(new DescribeConfigsRequest.Resource(type, Integer.toString(broker), null)))
                 .build();
         return client.retrying(() -> {
             DescribeConfigsResponse.Resource result = client.call(broker, request, DescribeConfigsResponse.class)

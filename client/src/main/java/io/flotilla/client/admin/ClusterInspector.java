@@ -45,17 +45,30 @@ public final class ClusterInspector {
     private static final byte TOPIC_RESOURCE = 2;
 
     private final KafkaClient client;
+    private final boolean brief;
     private final List<BlockedQueue> blockedQueues = new ArrayList<>();
     private final List<DescribeMirrorsResponse.Link> mirrorReports = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
 
-    private ClusterInspector(KafkaClient client) {
+    /** How many replicas each broker that answered has left out of its report. */
+    private final Map<Integer, Integer> omitted = new HashMap<>();
+
+    private ClusterInspector(KafkaClient client, boolean brief) {
         this.client = client;
+        this.brief = brief;
     }
 
     /** Reads the state. Throws {@link ClientException} if no broker describes the cluster, or the user may not describe it. */
     public static ClusterState inspect(KafkaClient client) {
-        return new ClusterInspector(client).read();
+        return new ClusterInspector(client, false).read();
+    }
+
+    /**
+     * Like {@link #inspect} and with the same health, but brokers report only the replicas that need attention. That saves most of the
+     * work in a large cluster.
+     */
+    public static ClusterState inspectBriefly(KafkaClient client) {
+        return new ClusterInspector(client, true).read();
     }
 
     private ClusterState read() {
@@ -93,7 +106,7 @@ public final class ClusterInspector {
         }
         try {
             DescribeReplicasResponse replicas =
-                    client.probe(id, address, new DescribeReplicasRequest(null), DescribeReplicasResponse.class);
+                    client.probe(id, address, new DescribeReplicasRequest(null, brief), DescribeReplicasResponse.class);
             client.check(
                     replicas.errorCode(),
                     "describing the replicas of broker " + id,
@@ -115,6 +128,7 @@ public final class ClusterInspector {
                     .toList();
             blockedQueues.addAll(BlockedQueue.on(client, id, address));
             mirrorReports.addAll(mirrors(id, address));
+            omitted.put(id, replicas.omitted());
             return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
         } catch (ClientException e) {
             if (e.isDenial()) {
@@ -190,11 +204,22 @@ public final class ClusterInspector {
                                 partition.replicaNodes().size() - adding.size())));
             }
         }
-        if (!reports.isEmpty()) {
-            unread.add(reports.size()
+        int unlisted = Math.max(reports.size(), brief ? unlisted(brokers, partitions) : 0);
+        if (unlisted > 0) {
+            unread.add((brief ? "at least " : "") + unlisted
                     + " partitions: their topics were just created or deleted, or the user may not describe them");
         }
         return List.copyOf(partitions);
+    }
+
+    /** Returns the most replicas that one broker has beyond those of the listed partitions. A brief report does not name them. */
+    private int unlisted(List<Broker> brokers, List<Partition> partitions) {
+        Map<Integer, Integer> surplus = new HashMap<>(omitted);
+        brokers.forEach(broker -> broker.replicas().stream()
+                .filter(replica -> !replica.topic().equals(METADATA_TOPIC))
+                .forEach(replica -> surplus.merge(broker.id(), 1, Integer::sum)));
+        partitions.forEach(partition -> partition.replicas().forEach(id -> surplus.merge(id, -1, Integer::sum)));
+        return surplus.values().stream().reduce(0, Math::max);
     }
 
     private Map<String, Integer> minInSync(List<MetadataResponse.Topic> topics) {

@@ -4,6 +4,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +96,22 @@ public final class Configs {
                     .sorted(Comparator.comparing(Setting::name))
                     .toList();
         });
+    }
+
+    /** Returns some settings of many topics, by topic and name, with one request. Leaves out the topics that the broker refuses. */
+    public Map<String, Map<String, String>> ofTopics(List<String> topics, List<String> names) {
+        DescribeConfigsRequest request = DescribeConfigsRequest.builder()
+                .resources(topics.stream()
+                        .map(topic -> new DescribeConfigsRequest.Resource(Resource.TOPIC.code, topic, names))
+                        .toList())
+                .build();
+        return client.retrying(() -> client.call(request, DescribeConfigsResponse.class)).results().stream()
+                .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
+                .collect(Collectors.toMap(
+                        DescribeConfigsResponse.Resource::resourceName, topic -> topic.configs().stream()
+                                .filter(config -> config.value() != null)
+                                .collect(Collectors.toMap(
+                                        DescribeConfigsResponse.Config::name, DescribeConfigsResponse.Config::value))));
     }
 
     public void alter(Resource type, String name, Change change) {

@@ -39,8 +39,8 @@ public final class ReplicaReports {
 
     /** Like {@link #ask(String, int)}, but does not wait for brokers that the cluster considers down. */
     public SortedMap<Integer, Report> askLive(String topic, int partition) {
-        DescribeReplicasRequest request =
-                new DescribeReplicasRequest(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))));
+        DescribeReplicasRequest request = new DescribeReplicasRequest(
+                List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))), false);
         SortedMap<Integer, Report> reports = new TreeMap<>();
         for (DescribeClusterResponse.Broker broker : registered()) {
             int id = broker.brokerId();
@@ -59,7 +59,7 @@ public final class ReplicaReports {
     }
 
     private SortedMap<Integer, Report> ask(List<DescribeReplicasRequest.Topic> topics) {
-        DescribeReplicasRequest request = new DescribeReplicasRequest(topics);
+        DescribeReplicasRequest request = new DescribeReplicasRequest(topics, false);
         SortedMap<Integer, Report> reports = new TreeMap<>();
         brokers().forEach((id, address) -> reports.put(id, ask(id, address, request)));
         return reports;

@@ -6,12 +6,16 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTrafficResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -52,14 +56,28 @@ public record Traffic(Map<Integer, DescribeTrafficResponse> brokers) {
         }
     }
 
+    /** What one topic took in and sent between two readings. */
+    public record TopicRates(double producedBytesPerSecond, double fetchedBytesPerSecond) {
+        private TopicRates plus(TopicRates other) {
+            return new TopicRates(
+                    producedBytesPerSecond + other.producedBytesPerSecond,
+                    fetchedBytesPerSecond + other.fetchedBytesPerSecond);
+        }
+    }
+
     /** Asks each broker once. Throws {@link ClientException} if the user may not describe the cluster. */
     public static Traffic read(KafkaClient client) {
+        return read(client, List.of());
+    }
+
+    /** Like {@link #read(KafkaClient)}, and also counts each of these topics. */
+    public static Traffic read(KafkaClient client, List<UUID> topicIds) {
         Map<Integer, DescribeTrafficResponse> answers = new TreeMap<>();
         for (MetadataResponse.Broker broker :
                 client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
             try {
                 DescribeTrafficResponse response = client.call(
-                        broker.nodeId(), DescribeTrafficRequest.builder().build(), DescribeTrafficResponse.class);
+                        broker.nodeId(), new DescribeTrafficRequest(topicIds), DescribeTrafficResponse.class);
                 client.check(
                         response.errorCode(),
                         "reading the traffic of broker " + broker.nodeId(),
@@ -73,6 +91,38 @@ public record Traffic(Map<Integer, DescribeTrafficResponse> brokers) {
             }
         }
         return new Traffic(Map.copyOf(answers));
+    }
+
+    /** Returns the rates by topic id. Leaves out a topic that one of the brokers in both readings did not count, or whose counters fell. */
+    public Map<UUID, TopicRates> topicsSince(Traffic earlier) {
+        Map<UUID, TopicRates> rates = new HashMap<>();
+        List<Set<UUID>> counted = new ArrayList<>();
+        brokers.forEach((id, now) -> {
+            DescribeTrafficResponse then = earlier.brokers.get(id);
+            if (then != null) {
+                Map<UUID, TopicRates> own = topicRates(then, now);
+                own.forEach((topic, rate) -> rates.merge(topic, rate, TopicRates::plus));
+                counted.add(own.keySet());
+            }
+        });
+        counted.forEach(rates.keySet()::retainAll);
+        return rates;
+    }
+
+    private static Map<UUID, TopicRates> topicRates(DescribeTrafficResponse then, DescribeTrafficResponse now) {
+        double seconds = (now.nanos() - then.nanos()) / NANOS_PER_SECOND;
+        Map<UUID, DescribeTrafficResponse.Topic> before = new HashMap<>();
+        then.topics().forEach(topic -> before.put(topic.topicId(), topic));
+        Map<UUID, TopicRates> rates = new HashMap<>();
+        for (DescribeTrafficResponse.Topic topic : now.topics()) {
+            DescribeTrafficResponse.Topic old = before.get(topic.topicId());
+            long produced = old == null ? -1 : topic.producedBytes() - old.producedBytes();
+            long fetched = old == null ? -1 : topic.fetchedBytes() - old.fetchedBytes();
+            if (seconds > 0 && produced >= 0 && fetched >= 0) {
+                rates.put(topic.topicId(), new TopicRates(produced / seconds, fetched / seconds));
+            }
+        }
+        return rates;
     }
 
     /** Sums the rates of the brokers in both readings. Returns nothing if a counter fell, as after a restart or a topic's deletion. */

@@ -26,7 +26,10 @@ final class TopicInspector {
     private final Map<TopicPartition, Long> tieredTotals = new HashMap<>();
 
     private TopicInspector(
-            KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
+            KafkaClient client,
+            List<MetadataResponse.Topic> topics,
+            Predicate<TopicPartition> withOffsets,
+            boolean withSizes) {
         TopicDirectory directory = new TopicDirectory(topics);
         DescribeRemoteRequest remote = new DescribeRemoteRequest(
                 topics.stream().map(MetadataResponse.Topic::topicId).toList());
@@ -34,6 +37,9 @@ final class TopicInspector {
         List<TopicPartition> asked = partitions.stream().filter(withOffsets).toList();
         starts = new Offsets(client).available(directory, asked, Topics.EARLIEST);
         ends = new Offsets(client).available(directory, asked, Topics.LATEST);
+        if (!withSizes) {
+            return;
+        }
         DescribeLogDirsRequest request = new DescribeLogDirsRequest(
                 TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new));
         for (MetadataResponse.Broker broker :
@@ -56,7 +62,15 @@ final class TopicInspector {
 
     static List<TopicDetails> inspect(
             KafkaClient client, List<MetadataResponse.Topic> topics, Predicate<TopicPartition> withOffsets) {
-        TopicInspector inspector = new TopicInspector(client, topics, withOffsets);
+        return inspect(client, topics, withOffsets, true);
+    }
+
+    static List<TopicDetails> inspect(
+            KafkaClient client,
+            List<MetadataResponse.Topic> topics,
+            Predicate<TopicPartition> withOffsets,
+            boolean withSizes) {
+        TopicInspector inspector = new TopicInspector(client, topics, withOffsets, withSizes);
         return topics.stream().map(inspector::details).toList();
     }
 

@@ -116,9 +116,10 @@ public final class Topics {
                 .get(0);
     }
 
-    /** One topic with its sizes, and the offsets of only these partitions. */
-    public TopicDetails details(MetadataResponse.Topic topic, Set<Integer> withOffsets) {
-        return TopicInspector.inspect(client, List.of(topic), partition -> withOffsets.contains(partition.partition()))
+    /** One topic with the offsets of only these partitions. Its sizes need {@code DESCRIBE} on the cluster. */
+    public TopicDetails details(MetadataResponse.Topic topic, Set<Integer> withOffsets, boolean withSizes) {
+        return TopicInspector.inspect(
+                        client, List.of(topic), partition -> withOffsets.contains(partition.partition()), withSizes)
                 .get(0);
     }
 
@@ -129,7 +130,12 @@ public final class Topics {
 
     /** Like {@link #details()}, but without offsets, which are costly for many partitions. */
     public List<TopicDetails> sizes() {
-        return TopicInspector.inspect(client, list(), partition -> false);
+        return sizes(list());
+    }
+
+    /** Like {@link #sizes()}, for only these topics. */
+    public List<TopicDetails> sizes(List<MetadataResponse.Topic> topics) {
+        return TopicInspector.inspect(client, topics, partition -> false);
     }
 
     /**

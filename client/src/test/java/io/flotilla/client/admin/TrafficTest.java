@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.flotilla.wire.message.DescribeTrafficResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class TrafficTest {
@@ -18,6 +19,29 @@ class TrafficTest {
                         new DescribeTrafficResponse.Bucket(0.1, slowCommits),
                         new DescribeTrafficResponse.Bucket(Double.POSITIVE_INFINITY, 0)))
                 .build();
+    }
+
+    private static DescribeTrafficResponse reading(long seconds, UUID topic, long bytes) {
+        return DescribeTrafficResponse.builder()
+                .nanos(seconds * 1_000_000_000)
+                .topics(List.of(new DescribeTrafficResponse.Topic(topic, bytes, 2 * bytes)))
+                .build();
+    }
+
+    @Test
+    void aTopicHasARateOnlyIfEveryBrokerCountedIt() {
+        UUID topic = new UUID(1, 1);
+        Traffic before = new Traffic(Map.of(1, reading(10, topic, 100), 2, reading(0, topic, 50)));
+        DescribeTrafficResponse first = reading(12, topic, 300);
+
+        assertThat(new Traffic(Map.of(1, first, 2, reading(1, topic, 60))).topicsSince(before))
+                .isEqualTo(Map.of(topic, new Traffic.TopicRates(110, 220)));
+        assertThat(new Traffic(Map.of(1, first, 2, reading(1, topic, 0))).topicsSince(before))
+                .as("after a restart")
+                .isEmpty();
+        assertThat(new Traffic(Map.of(1, first, 2, reading(1, 0, 0, 0))).topicsSince(before))
+                .as("with an older broker")
+                .isEmpty();
     }
 
     @Test

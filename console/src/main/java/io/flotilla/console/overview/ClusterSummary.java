@@ -1,16 +1,20 @@
 package io.flotilla.console.overview;
 
 import io.flotilla.client.admin.Balancing;
+import io.flotilla.client.admin.ClusterInspector;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.health.Finding;
 import io.flotilla.client.health.Health;
 import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Visit;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeBalanceResponse;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link ClusterState} reduced to what the overview shows. Immutable.
@@ -22,11 +26,16 @@ public record ClusterSummary(
         String clusterId, Health health, List<BrokerRow> brokers, int partitions, Optional<Balancing.Status> balance) {
     private static final int MAX_MOVES = 10;
 
+    /** The health check looks at every partition, so it is repeated less often than the charts. */
+    private static final Duration MAX_AGE = Duration.ofSeconds(3);
+
     /**
      * A broker. Sizes are in bytes, and -1 if unknown.
      *
      * @param rack empty if it has none
      * @param state a word such as {@code up} or {@code maintenance}
+     * @param disks empty if it is down or did not answer
+     * @param storeProblem why its last call to the object store failed
      */
     public record BrokerRow(
             int id,
@@ -38,7 +47,9 @@ public record ClusterSummary(
             long replicas,
             long dataBytes,
             long freeBytes,
-            long totalBytes) {
+            long totalBytes,
+            List<ClusterState.Disk> disks,
+            @Nullable String storeProblem) {
         private static final double MIN_FREE_SHARE = 0.1;
 
         public String tone() {
@@ -52,6 +63,16 @@ public record ClusterSummary(
         public String diskTone() {
             return freeBytes < totalBytes * MIN_FREE_SHARE ? "warn" : "";
         }
+    }
+
+    /** Returns the summary of a few seconds ago at most. The user needs {@code DESCRIBE} on the cluster. */
+    public static ClusterSummary load(Visit visit) {
+        return visit.memory()
+                .cached(
+                        "cluster",
+                        ClusterSummary.class,
+                        MAX_AGE,
+                        () -> of(ClusterInspector.inspectBriefly(visit.client())));
     }
 
     static ClusterSummary of(ClusterState cluster) {
@@ -86,7 +107,9 @@ public record ClusterSummary(
                         .count(),
                 load.map(Balancing.Broker::bytes).orElse(-1L),
                 load.map(Balancing.Broker::freeBytes).orElse(-1L),
-                load.map(Balancing.Broker::totalBytes).orElse(-1L));
+                load.map(Balancing.Broker::totalBytes).orElse(-1L),
+                broker.disks(),
+                broker.storeProblem());
     }
 
     /** Returns the cluster's health in one sentence. */
@@ -97,10 +120,15 @@ public record ClusterSummary(
                 ? ""
                 : "%d of %s %s down. "
                         .formatted(down, Formats.count(brokers.size(), "broker"), down == 1 ? "is" : "are");
+        boolean storeAbsent = brokers.stream().anyMatch(broker -> broker.storeProblem() != null);
+        String store = storeAbsent ? "The object store is unavailable. " : "";
+        String served = storeAbsent
+                ? "Clients are served from local disks only."
+                : "Clients are served, but something needs attention.";
         return switch (health.status()) {
             case HEALTHY -> "Every broker is up and every partition is in sync.";
-            case DEGRADED -> outage + "Clients are served, but something needs attention.";
-            case CRITICAL -> outage + "Some clients cannot read or write.";
+            case DEGRADED -> outage + store + served;
+            case CRITICAL -> outage + store + "Some clients cannot read or write.";
         };
     }
 

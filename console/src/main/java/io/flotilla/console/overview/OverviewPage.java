@@ -1,18 +1,14 @@
 package io.flotilla.console.overview;
 
 import io.flotilla.broker.http.server.Response;
-import io.flotilla.client.admin.ClusterInspector;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Traffic;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
-import java.time.Duration;
 
 /** The page {@code /}. */
 public final class OverviewPage {
-    /** The health check asks every replica, so it is repeated less often than the charts. */
-    private static final Duration HEALTH_MAX_AGE = Duration.ofSeconds(3);
-
     private OverviewPage() {}
 
     /**
@@ -27,12 +23,8 @@ public final class OverviewPage {
     }
 
     private static Response show(Visit visit) {
-        Part<ClusterSummary> cluster = Part.load(() -> visit.memory()
-                .cached(
-                        "cluster",
-                        ClusterSummary.class,
-                        HEALTH_MAX_AGE,
-                        () -> ClusterSummary.of(ClusterInspector.inspect(visit.client()))));
+        Part<ClusterSummary> cluster =
+                visit.may().loadWithCluster(Operation.DESCRIBE, () -> ClusterSummary.load(visit));
         if (cluster.denied()) {
             // Asking again would only add to the audit log.
             return visit.page("overview/denied", cluster);

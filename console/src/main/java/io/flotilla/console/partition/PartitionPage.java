@@ -1,6 +1,7 @@
 package io.flotilla.console.partition;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.ReplicaReports;
 import io.flotilla.client.explain.Explainer;
 import io.flotilla.client.explain.Explanation;
@@ -13,8 +14,9 @@ import java.util.SortedMap;
 public final class PartitionPage {
     private PartitionPage() {}
 
-    /** What the page shows. */
-    public record Model(String topic, int partition, Explanation explanation, RaftPicture picture) {
+    /** What the page shows. {@code storeAbsent} says that the partition is tiered and its leader cannot use the object store. */
+    public record Model(
+            String topic, int partition, Explanation explanation, RaftPicture picture, boolean storeAbsent) {
         public String verdict() {
             return switch (explanation.verdict()) {
                 case COMMITTING -> "committing";
@@ -44,6 +46,7 @@ public final class PartitionPage {
     }
 
     private static Response show(Visit visit) {
+        visit.may().requireOnCluster(Operation.DESCRIBE);
         String topic = visit.text("topic");
         int partition = (int) visit.number("partition", 0, Integer.MAX_VALUE)
                 .orElseThrow(() -> Refusal.notFound("The address lacks the number of the partition."));
@@ -55,6 +58,10 @@ public final class PartitionPage {
         if (explanation.verdict() == Explanation.Verdict.UNKNOWN) {
             throw Refusal.notFound(explanation.headline());
         }
-        return visit.page("partition/partition", new Model(topic, partition, explanation, RaftPicture.of(explanation)));
+        boolean storeAbsent = now.get(explanation.leader()) instanceof ReplicaReports.Report.Answered leader
+                && leader.response().replicas().stream().anyMatch(replica -> replica.storeProblem() != null);
+        return visit.page(
+                "partition/partition",
+                new Model(topic, partition, explanation, RaftPicture.of(explanation), storeAbsent));
     }
 }

@@ -1,7 +1,11 @@
 package io.flotilla.console.topics;
 
 import io.flotilla.client.topics.TopicDetails;
+import io.flotilla.console.web.Formats;
+import io.flotilla.wire.message.MetadataResponse;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
 
 /** How well a partition is replicated, from best to worst. */
 public enum Replication {
@@ -18,18 +22,41 @@ public enum Replication {
     }
 
     public static Replication of(TopicDetails.Partition partition) {
-        if (partition.leader() == null) {
-            return LEADERLESS;
-        }
-        return partition.inSync().containsAll(partition.replicas()) ? IN_SYNC : CATCHING_UP;
+        return of(partition.leader() != null, partition.replicas(), partition.inSync());
     }
 
     /** Returns the state of the topic's worst partition. */
-    public static Replication of(TopicDetails topic) {
+    static Replication of(MetadataResponse.Topic topic) {
         return topic.partitions().stream()
-                .map(Replication::of)
+                .map(partition -> of(partition.leaderId() >= 0, partition.replicaNodes(), partition.isrNodes()))
                 .max(Comparator.naturalOrder())
                 .orElse(IN_SYNC);
+    }
+
+    private static Replication of(boolean led, List<Integer> replicas, List<Integer> inSync) {
+        if (!led) {
+            return LEADERLESS;
+        }
+        return inSync.containsAll(replicas) ? IN_SYNC : CATCHING_UP;
+    }
+
+    /** Returns a text such as {@code broker 3 is down}, about the brokers of a topic's replicas; empty if all are up. */
+    static String outage(MetadataResponse.Topic topic, Set<Integer> up) {
+        List<Integer> down = topic.partitions().stream()
+                .flatMap(partition -> partition.replicaNodes().stream())
+                .filter(broker -> !up.contains(broker))
+                .distinct()
+                .sorted()
+                .toList();
+        if (down.isEmpty()) {
+            return "";
+        }
+        return (down.size() == 1 ? "broker %s is down" : "brokers %s are down").formatted(Formats.list(down));
+    }
+
+    /** Higher is worse. */
+    int rank() {
+        return compareTo(IN_SYNC);
     }
 
     public String label() {

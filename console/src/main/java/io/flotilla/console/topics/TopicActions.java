@@ -22,11 +22,19 @@ import java.util.Map;
 public final class TopicActions {
     private TopicActions() {}
 
+    /** What the page shows. */
+    public record Model(MetadataResponse.Topic topic, TopicRules rules) {}
+
     public static void addTo(Router router) {
-        router.get("/topics/{topic}/manage", visit -> visit.page("topics/manage", describe(visit)));
+        router.get("/topics/{topic}/manage", TopicActions::show);
         router.post("/topics/{topic}/partitions", TopicActions::addPartitions);
         router.post("/topics/{topic}/trim", TopicActions::trim);
         router.post("/topics/{topic}/delete", TopicActions::delete);
+    }
+
+    private static Response show(Visit visit) {
+        MetadataResponse.Topic topic = describe(visit);
+        return visit.page("topics/manage", new Model(topic, TopicRules.of(visit, topic.name())));
     }
 
     private static MetadataResponse.Topic describe(Visit visit) {

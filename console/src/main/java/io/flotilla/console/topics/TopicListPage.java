@@ -1,15 +1,18 @@
 package io.flotilla.console.topics;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.client.admin.Traffic;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.message.CreateTopicsResponse;
-import java.time.Duration;
+import io.flotilla.wire.message.MetadataResponse;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,34 +20,42 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The page {@code /topics}, and the creation of a topic. */
 public final class TopicListPage {
-    private static final Duration MAX_AGE = Duration.ofSeconds(2);
-
     private TopicListPage() {}
 
-    /** One topic; its size is null if the user may not describe the cluster. */
+    /**
+     * One topic. Its sizes and rates are null if the user may not describe the cluster.
+     *
+     * @param outage names its brokers that are down; empty if none is
+     * @param rates also null until the page has been loaded twice
+     */
     public record Row(
-            String name,
-            boolean internal,
-            int partitions,
-            int replicationFactor,
-            @Nullable Long bytes,
-            Replication state) {
-        static Row of(TopicDetails topic) {
-            return new Row(
-                    topic.name(),
-                    topic.internal(),
-                    topic.partitions().size(),
-                    topic.replicationFactor(),
-                    topic.bytes(),
-                    Replication.of(topic));
+            MetadataResponse.Topic topic,
+            Replication state,
+            String outage,
+            TopicRules rules,
+            @Nullable TopicDetails sizes,
+            Traffic.@Nullable TopicRates rates) {
+        public boolean isTiered() {
+            return rules.isTiered() || (sizes != null && sizes.isTiered());
+        }
+
+        public int replicationFactor() {
+            return replicas(topic);
+        }
+
+        public String rate(ToDoubleFunction<Traffic.TopicRates> direction) {
+            return rates == null ? "–" : Formats.bytes(Math.round(direction.applyAsDouble(rates))) + "/s";
         }
     }
-
-    private record Listing(List<Row> rows) {}
 
     public static void addTo(Router router) {
         router.get("/topics", TopicListPage::list);
@@ -52,34 +63,88 @@ public final class TopicListPage {
         router.post("/topics", TopicListPage::create);
     }
 
+    /** Sizes, settings and throughput are read only for the topics of the page, unless the order needs all sizes. */
     private static Response list(Visit visit) {
-        Listing all = visit.memory()
-                .cached(
-                        "topics",
-                        Listing.class,
-                        MAX_AGE,
-                        () -> new Listing(new Topics(visit.client())
-                                .sizes().stream().map(Row::of).toList()));
+        MetadataResponse cluster = visit.client().retrying(() -> visit.client().metadata(null, false));
         String search = visit.text("q").strip().toLowerCase(Locale.ROOT);
         boolean internal = !visit.text("internal").isEmpty();
-        List<Row> rows = all.rows().stream()
-                .filter(row -> internal || !row.internal())
-                .filter(row -> row.name().toLowerCase(Locale.ROOT).contains(search))
-                .sorted(order(visit.text("sort")))
+        List<MetadataResponse.Topic> matching = cluster.topics().stream()
+                .filter(topic -> internal || !topic.isInternal())
+                .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(search))
+                .sorted(Comparator.comparing(MetadataResponse.Topic::name, String.CASE_INSENSITIVE_ORDER))
                 .toList();
-        return visit.page("topics/list", Paging.of(visit, rows));
+        String sort = visit.text("sort");
+        boolean bySize = sort.matches("-?size");
+        Map<String, TopicDetails> allSizes = bySize ? sizes(visit, matching) : Map.of();
+        Paging<MetadataResponse.Topic> page = Paging.of(visit, sorted(matching, sort, allSizes));
+        Map<String, TopicDetails> sizes = bySize ? allSizes : sizes(visit, page.items());
+        Map<String, TopicRules> rules = TopicRules.of(
+                visit, page.items().stream().map(MetadataResponse.Topic::name).toList());
+        Map<UUID, Traffic.TopicRates> rates = rates(visit, page.items());
+        Set<Integer> up =
+                cluster.brokers().stream().map(MetadataResponse.Broker::nodeId).collect(Collectors.toSet());
+        List<Row> rows = page.items().stream()
+                .map(topic -> new Row(
+                        topic,
+                        Replication.of(topic),
+                        Replication.outage(topic, up),
+                        rules.getOrDefault(topic.name(), TopicRules.UNKNOWN),
+                        sizes.get(topic.name()),
+                        rates.get(topic.topicId())))
+                .toList();
+        return visit.page("topics/list", page.with(rows));
     }
 
-    private static Comparator<Row> order(String sort) {
-        Comparator<Row> ascending =
-                switch (sort.replaceFirst("^-", "")) {
-                    case "partitions" -> Comparator.comparingInt(Row::partitions);
-                    case "replicas" -> Comparator.comparingInt(Row::replicationFactor);
-                    case "size" -> Comparator.comparingLong(row -> Objects.requireNonNullElse(row.bytes(), -1L));
-                    case "state" -> Comparator.comparing(Row::state);
-                    default -> Comparator.comparing(Row::name, String.CASE_INSENSITIVE_ORDER);
-                };
-        return sort.startsWith("-") ? ascending.reversed() : ascending;
+    private static Map<String, TopicDetails> sizes(Visit visit, List<MetadataResponse.Topic> topics) {
+        return visit
+                .may()
+                .loadWithCluster(Operation.DESCRIBE, () -> new Topics(visit.client()).sizes(topics))
+                .orElse(List.of())
+                .stream()
+                .collect(Collectors.toMap(TopicDetails::name, topic -> topic));
+    }
+
+    private static Map<UUID, Traffic.TopicRates> rates(Visit visit, List<MetadataResponse.Topic> topics) {
+        List<UUID> ids = topics.stream().map(MetadataResponse.Topic::topicId).toList();
+        // Each set of topics has its own readings, so that two tabs do not spoil each other's.
+        TopicThroughput throughput = visit.memory()
+                .keep("throughput of " + Set.copyOf(ids).hashCode(), TopicThroughput.class, TopicThroughput::new);
+        return visit.may()
+                .loadWithCluster(
+                        Operation.DESCRIBE, () -> throughput.add(System.nanoTime(), Traffic.read(visit.client(), ids)))
+                .orElse(Map.of());
+    }
+
+    /** Takes the topics in the order of their names, and computes each one's key once. */
+    private static List<MetadataResponse.Topic> sorted(
+            List<MetadataResponse.Topic> topics, String sort, Map<String, TopicDetails> sizes) {
+        long[] keys = IntStream.range(0, topics.size())
+                .mapToLong(i -> switch (sort.startsWith("-") ? sort.substring(1) : sort) {
+                    case "partitions" -> topics.get(i).partitions().size();
+                    case "replicas" -> replicas(topics.get(i));
+                    case "size" -> totalBytes(sizes.get(topics.get(i).name()));
+                    case "state" -> Replication.of(topics.get(i)).rank();
+                    default -> i;
+                })
+                .toArray();
+        Comparator<Integer> ascending = Comparator.comparingLong(i -> keys[i]);
+        return IntStream.range(0, topics.size())
+                .boxed()
+                .sorted(sort.startsWith("-") ? ascending.reversed() : ascending)
+                .map(topics::get)
+                .toList();
+    }
+
+    /** The fewest replicas of any partition, because one that moves has more for a while. */
+    private static int replicas(MetadataResponse.Topic topic) {
+        return topic.partitions().stream()
+                .mapToInt(partition -> partition.replicaNodes().size())
+                .min()
+                .orElse(0);
+    }
+
+    private static long totalBytes(@Nullable TopicDetails topic) {
+        return topic == null ? -1 : Objects.requireNonNullElse(topic.totalBytes(), -1L);
     }
 
     private static Response create(Visit visit) {

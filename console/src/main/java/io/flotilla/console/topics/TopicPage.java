@@ -1,6 +1,8 @@
 package io.flotilla.console.topics;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.client.admin.BrokerConfigs;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.mirror.MirrorStage;
@@ -29,12 +31,23 @@ public final class TopicPage {
 
     private TopicPage() {}
 
-    /** What the page shows. Only the partitions of this page have offsets. {@code mirror} is null unless the topic is one. */
+    /**
+     * What the page shows. Only the partitions of this page have offsets.
+     *
+     * @param mirror null unless the topic is one
+     * @param up the brokers that are up
+     */
     public record Model(
             TopicDetails topic,
             Paging<TopicDetails.Partition> partitions,
             Part<Readers> readers,
-            Mirrors.@Nullable Origin mirror) {
+            Mirrors.@Nullable Origin mirror,
+            TopicRules rules,
+            List<Integer> up) {
+        public boolean isTiered() {
+            return rules.isTiered() || topic.isTiered();
+        }
+
         /** Returns the offsets between the start and the end of all partitions; null unless all are known. */
         public @Nullable Long offsets() {
             long sum = 0;
@@ -66,20 +79,21 @@ public final class TopicPage {
         MetadataResponse.Topic metadata = topics.describe(name);
         Paging<Integer> numbers = Paging.of(
                 visit, IntStream.range(0, metadata.partitions().size()).boxed().toList());
-        TopicDetails topic = topics.details(metadata, Set.copyOf(numbers.items()));
+        TopicDetails topic = topics.details(
+                metadata, Set.copyOf(numbers.items()), visit.may().onCluster(Operation.DESCRIBE));
         Part<Readers> readers = Part.load(() -> visit.memory()
                 .cached("readers of " + name, Readers.class, READERS_MAX_AGE, () -> readers(visit, name)));
         List<TopicDetails.Partition> shown =
                 numbers.items().stream().map(topic.partitions()::get).toList();
-        return visit.page("topics/topic", new Model(topic, numbers.with(shown), readers, mirror(visit, topic)));
+        List<Integer> up = new BrokerConfigs(visit.client()).brokers();
+        return visit.page(
+                "topics/topic",
+                new Model(topic, numbers.with(shown), readers, mirror(visit, topic), TopicRules.of(visit, name), up));
     }
 
     private static Mirrors.@Nullable Origin mirror(Visit visit, TopicDetails topic) {
-        // Sizes need the same right, and asking without it would add to the audit log at each refresh.
-        if (topic.bytes() == null) {
-            return null;
-        }
-        return Part.load(() -> new Mirrors(visit.client()).origin(topic.name()))
+        return visit.may()
+                .loadWithCluster(Operation.DESCRIBE, () -> new Mirrors(visit.client()).origin(topic.name()))
                 .orElse(Optional.empty())
                 .filter(origin -> origin.stage() != MirrorStage.PROMOTED)
                 .orElse(null);

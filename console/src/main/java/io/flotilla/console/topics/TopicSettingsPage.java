@@ -3,15 +3,14 @@ package io.flotilla.console.topics;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +34,7 @@ public final class TopicSettingsPage {
             }
             long number = Long.parseLong(value);
             if (name.endsWith(".ms")) {
-                Duration duration = Duration.ofMillis(number);
-                boolean wholeDays = duration.equals(Duration.ofDays(duration.toDays()));
-                return wholeDays ? Formats.count(duration.toDays(), "day") : Amounts.duration(duration);
+                return TopicRules.duration(number);
             }
             return name.endsWith(".bytes") ? Amounts.bytes(number) : "";
         }
@@ -53,11 +50,12 @@ public final class TopicSettingsPage {
 
     private static Response show(Visit visit) {
         String topic = new Topics(visit.client()).describe(visit.text("topic")).name();
-        Part<List<Row>> rows = Part.load(() -> new Configs(visit.client())
-                .describe(Configs.Resource.TOPIC, topic).stream()
-                        .flatMap(TopicSettingsPage::row)
-                        .sorted(Comparator.comparing(row -> !row.own()))
-                        .toList());
+        Part<List<Row>> rows = visit.may()
+                .loadWithTopic(Operation.DESCRIBE_CONFIGS, topic, () -> new Configs(visit.client())
+                        .describe(Configs.Resource.TOPIC, topic).stream()
+                                .flatMap(TopicSettingsPage::row)
+                                .sorted(Comparator.comparing(row -> !row.own()))
+                                .toList());
         return visit.page("topics/settings", new Model(topic, rows));
     }
 

@@ -31,6 +31,15 @@ public final class Links {
         return "/group?id=" + encode(id);
     }
 
+    /** Like {@link #group}, for a transactional id. */
+    public static String transaction(String id) {
+        return "/transaction?id=" + encode(id);
+    }
+
+    public static String broker(int id) {
+        return "/brokers/" + id;
+    }
+
     /** Makes a text safe as a path segment or a query value. */
     public static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");

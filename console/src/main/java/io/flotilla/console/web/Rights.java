@@ -7,6 +7,8 @@ import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeGroupsResponse;
+import io.flotilla.wire.message.DescribeTransactionsRequest;
+import io.flotilla.wire.message.DescribeTransactionsResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.time.Duration;
@@ -69,6 +71,11 @@ public final class Rights {
     /** Costs two requests, and a denial if the user may not describe the group. */
     public boolean onGroup(Operation operation, String group) {
         return allows(operations("group " + group, () -> groupOperations(visit.client(), group)), operation);
+    }
+
+    /** Like {@link #onGroup}, for a transactional id that its coordinator knows. */
+    public boolean onTransactionalId(Operation operation, String id) {
+        return allows(operations("transactional id " + id, () -> transactionOperations(visit.client(), id)), operation);
     }
 
     /** The protocol cannot ask about names that nobody has chosen yet, so the right on an existing topic stands for its prefix. */
@@ -151,6 +158,14 @@ public final class Rights {
                 .includeClusterAuthorizedOperations(true)
                 .build();
         return client.call(request, DescribeClusterResponse.class).clusterAuthorizedOperations();
+    }
+
+    private static int transactionOperations(KafkaClient client, String id) {
+        DescribeTransactionsRequest request = new DescribeTransactionsRequest(List.of(id), true);
+        return client.call(client.transactionCoordinator(id), request, DescribeTransactionsResponse.class)
+                .transactionStates()
+                .get(0)
+                .authorizedOperations();
     }
 
     private static int groupOperations(KafkaClient client, String group) {

@@ -32,6 +32,14 @@ public final class Router {
         routes.add(new Route("POST", segments(path), handler));
     }
 
+    /** Returns the paths that {@link #get} has added. */
+    public List<String> pages() {
+        return routes.stream()
+                .filter(route -> route.method().equals("GET"))
+                .map(route -> route.pattern().size() == 1 ? "/" : String.join("/", route.pattern()))
+                .toList();
+    }
+
     Match match(String method, String path) {
         List<String> segments = segments(path);
         for (Route route : routes) {

@@ -2,6 +2,7 @@ package io.flotilla.broker.api.internal;
 
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.membership.Membership;
 import io.flotilla.broker.metadata.Assignment;
@@ -27,8 +28,10 @@ import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -75,12 +78,14 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     public CompletableFuture<DescribeReplicasResponse> handle(RequestContext context, DescribeReplicasRequest request) {
         MetadataImage image = metadata.image();
         List<Asked> asked = request.topics() == null ? all(image) : asked(request, image);
-        return PartitionCalls.gather(asked, this::describe)
+        return (request.brief() ? notable(asked) : CompletableFuture.completedFuture(asked))
+                .thenCompose(chosen -> PartitionCalls.gather(chosen, this::describe))
                 .thenCombine(shards.silences(), (described, silences) -> DescribeReplicasResponse.builder()
                         .brokerId(nodeId)
                         .metadataOffset(image.offset())
                         .peers(peers(image, silences))
                         .replicas(described)
+                        .omitted(asked.size() - described.size())
                         .build());
     }
 
@@ -96,6 +101,46 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .errorCode(error.code())
                 .brokerId(nodeId)
                 .build();
+    }
+
+    /** Keeps the replicas that a health check needs, with one task for each event loop. */
+    private CompletableFuture<List<Asked>> notable(List<Asked> asked) {
+        List<Asked> notable = new ArrayList<>();
+        Map<EventLoop, List<Hosted>> byLoop = new LinkedHashMap<>();
+        for (Asked one : asked) {
+            Replica replica = one.id() == null ? null : replicas.get(one.id());
+            if (replica == null
+                    || one.topic().equals(METADATA_TOPIC)
+                    || one.assignment().isReassigning()) {
+                notable.add(one);
+            } else {
+                byLoop.computeIfAbsent(replica.loop(), loop -> new ArrayList<>())
+                        .add(new Hosted(one, replica));
+            }
+        }
+        return PartitionCalls.gather(
+                        List.copyOf(byLoop.entrySet()),
+                        loop -> CompletableFuture.supplyAsync(() -> notableOnLoop(loop.getValue()), loop.getKey()))
+                .thenApply(found -> {
+                    found.forEach(notable::addAll);
+                    return notable;
+                });
+    }
+
+    private record Hosted(Asked asked, Replica replica) {}
+
+    private static List<Asked> notableOnLoop(List<Hosted> hosted) {
+        return hosted.stream()
+                .filter(one -> isNotable(one.replica()))
+                .map(Hosted::asked)
+                .toList();
+    }
+
+    private static boolean isNotable(Replica replica) {
+        return replica.isFailed()
+                || problem(replica) != null
+                || replica.loss() != null
+                || !replica.transactions().open().isEmpty();
     }
 
     /** Every replica this broker is to have. */

@@ -42,7 +42,11 @@ public final class DescribeTransactionsHandler
                         request.transactionalIds(),
                         id -> coordinators.run(
                                 id,
-                                machine -> Outcome.read(describe(id, machine.find(id), context.permissions())),
+                                machine -> Outcome.read(describe(
+                                        id,
+                                        machine.find(id),
+                                        context.permissions(),
+                                        request.includeAuthorizedOperations())),
                                 error -> failed(id, error)))
                 .thenApply(states -> DescribeTransactionsResponse.builder()
                         .transactionStates(states)
@@ -54,7 +58,7 @@ public final class DescribeTransactionsHandler
         return Access.each(
                 DescribeTransactionsRequest::transactionalIds,
                 Access.right(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id -> id),
-                (request, part) -> new DescribeTransactionsRequest(part),
+                (request, part) -> new DescribeTransactionsRequest(part, request.includeAuthorizedOperations()),
                 (a, b) -> new DescribeTransactionsResponse(
                         0, Access.concat(a.transactionStates(), b.transactionStates())));
     }
@@ -70,7 +74,7 @@ public final class DescribeTransactionsHandler
     }
 
     private static DescribeTransactionsResponse.Transaction describe(
-            String id, @Nullable Transaction transaction, Permissions permissions) {
+            String id, @Nullable Transaction transaction, Permissions permissions, boolean withOperations) {
         if (transaction == null) {
             return failed(id, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
         }
@@ -79,8 +83,11 @@ public final class DescribeTransactionsHandler
                         .filter(partition -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, partition.topic()))
                         .toList()
                 : List.of();
-        return DescribeTransactionsResponse.Transaction.builder()
-                .transactionalId(id)
+        DescribeTransactionsResponse.Transaction.Builder answer = DescribeTransactionsResponse.Transaction.builder();
+        if (withOperations) {
+            answer.authorizedOperations(permissions.operations(ResourceType.TRANSACTIONAL_ID, id));
+        }
+        return answer.transactionalId(id)
                 .transactionState(transaction.state().title())
                 .transactionTimeoutMs(transaction.timeoutMs())
                 .transactionStartTimeMs(transaction.startedMs())

@@ -5,6 +5,7 @@ import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.metrics.Timing;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
@@ -26,6 +27,11 @@ public final class ReplicaMetrics {
 
     public TopicTraffic traffic(UUID topicId) {
         return topics.computeIfAbsent(topicId, id -> new TopicTraffic());
+    }
+
+    /** Like {@link #traffic}, but creates no counters, so the id may come from a client. */
+    public Optional<TopicTraffic> find(UUID topicId) {
+        return Optional.ofNullable(topics.get(topicId));
     }
 
     /** Adds up one counter of all topics. */

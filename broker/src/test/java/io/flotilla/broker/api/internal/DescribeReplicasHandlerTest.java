@@ -54,7 +54,7 @@ class DescribeReplicasHandlerTest {
 
     private Replica ask(int broker, String topic, int partition) {
         DescribeReplicasRequest.Topic wanted = new DescribeReplicasRequest.Topic(topic, List.of(partition));
-        return ask(broker, new DescribeReplicasRequest(List.of(wanted)))
+        return ask(broker, new DescribeReplicasRequest(List.of(wanted), false))
                 .replicas()
                 .get(0);
     }
@@ -108,7 +108,7 @@ class DescribeReplicasHandlerTest {
     void aBrokerTellsHowLongOthersAreSilent() {
         cluster.kill(follower);
         cluster.loop.advance(2000);
-        DescribeReplicasResponse told = ask(leader, new DescribeReplicasRequest(null));
+        DescribeReplicasResponse told = ask(leader, new DescribeReplicasRequest(null, false));
         assertThat(told.brokerId()).isEqualTo(leader);
         int other = 6 - leader - follower;
         assertThat(told.peers()).extracting(Peer::brokerId).containsExactlyInAnyOrder(follower, other);
@@ -137,6 +137,32 @@ class DescribeReplicasHandlerTest {
     }
 
     @Test
+    void aBriefAnswerHasOnlyTheReplicasThatNeedAttention() throws IOException {
+        assertThat(briefly(leader)).containsExactly("__cluster_metadata");
+        assertThat(ask(leader, new DescribeReplicasRequest(null, true)).omitted())
+                .isEqualTo(1);
+
+        int other = 6 - leader - follower;
+        cluster.replica(other).directory().upkeep(Long.MAX_VALUE);
+        assertThat(briefly(other)).as("on a full disk").contains(TestCluster.TOPIC);
+        cluster.replica(other).directory().upkeep(0);
+        new TestTransactions(cluster).write(7, 3, 0, "open");
+        assertThat(briefly(leader)).as("with an open transaction").contains(TestCluster.TOPIC);
+    }
+
+    @Test
+    void aBriefAnswerHasAStoppedReplica() {
+        cluster.failReplica(follower);
+        assertThat(briefly(follower)).contains(TestCluster.TOPIC);
+    }
+
+    private List<String> briefly(int broker) {
+        return ask(broker, new DescribeReplicasRequest(null, true)).replicas().stream()
+                .map(Replica::topic)
+                .toList();
+    }
+
+    @Test
     void whatIsNotThereIsTold() {
         assertThat(ask(leader, "missing", 0).state()).isEqualTo(ReplicaCodes.UNKNOWN);
         assertThat(ask(leader, TestCluster.TOPIC, 9).state()).isEqualTo(ReplicaCodes.UNKNOWN);
@@ -145,7 +171,7 @@ class DescribeReplicasHandlerTest {
     @Test
     void allReplicasAreToldWhenNoneIsNamed() {
         cluster.createTopic("other", 2);
-        assertThat(ask(leader, new DescribeReplicasRequest(null)).replicas())
+        assertThat(ask(leader, new DescribeReplicasRequest(null, false)).replicas())
                 .extracting(replica -> replica.topic() + "-" + replica.partition() + " " + replica.state())
                 .containsExactly("__cluster_metadata-0 4", "other-0 2", "other-1 2", "topic-0 2");
     }

@@ -1,0 +1,156 @@
+package io.flotilla.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.cli.ConsoleFixture.Visitor;
+import io.flotilla.testing.Await;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console's pages for operators: what they show to whom, and what they cost. */
+class ConsoleOperationsTest {
+    private static final int PARTITIONS = 40;
+
+    private static ConsoleFixture fixture;
+    private static Visitor metrics;
+    private static Visitor admin;
+    private static int port;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        String address;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + free.getLocalPort();
+        }
+        fixture = new ConsoleFixture(dir, true, Map.of("metrics.listener", address));
+        metrics = new Visitor(HttpClient.newHttpClient(), "http://" + address);
+        Await.until(
+                "the first users exist",
+                () -> fixture.broker().image().scramUsers().isInitialized());
+        port = fixture.startConsole(Map.of());
+        admin = loggedIn("user=admin&password=secret");
+        change("/topics", "name=wide&partitions=" + PARTITIONS);
+        change("/topics", "name=prices&settings=cleanup.policy%3Dcompact");
+        change("/topics", "name=orders&settings=retention.ms%3D172800000%0Aretention.bytes%3D1073741824");
+        awaitPage("/", "Every broker is up");
+    }
+
+    @AfterAll
+    static void stop() {
+        fixture.close();
+    }
+
+    private static Visitor loggedIn(String credentials) throws IOException {
+        Visitor visitor = fixture.visitor(port);
+        visitor.submit("/login", credentials);
+        return visitor;
+    }
+
+    private static void change(String path, String form) {
+        HttpResponse<String> response = admin.submit(path, form);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(303);
+    }
+
+    private static void awaitPage(String path, String text) {
+        Await.until(path + " shows " + text, () -> admin.get(path).body().contains(text));
+    }
+
+    private static double responseBytes(String api) {
+        return metrics.get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("flotilla_response_bytes_total") && line.contains('"' + api + '"'))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+
+    /** Loads a page in a new session, which has nothing cached, and returns the bytes of one API's responses. */
+    private static double cost(String path, String api) throws IOException {
+        Visitor fresh = loggedIn("user=admin&password=secret");
+        double before = responseBytes(api);
+        assertThat(fresh.get(path).statusCode()).isEqualTo(200);
+        Await.until(api + " is counted", () -> responseBytes(api) > before);
+        return responseBytes(api) - before;
+    }
+
+    @Test
+    void pagesDoNotPayForPartitionsThatTheyDoNotShow() throws IOException {
+        assertThat(cost("/", "DescribeReplicas"))
+                .as("a replica's report has over 100 bytes")
+                .isLessThan(PARTITIONS * 10);
+        assertThat(cost("/topics?q=orders", "DescribeLogDirs"))
+                .as("a replica's size has over 20 bytes")
+                .isLessThan(PARTITIONS * 10);
+    }
+
+    @Test
+    void theTopicListShowsPolicyRetentionAndThroughput() {
+        assertThat(admin.get("/topics?q=prices").body()).contains("compact", "latest per key");
+        assertThat(admin.get("/topics?q=orders").body()).contains("delete", "2 days or 1.0 GiB per partition");
+        Await.until("the list shows a rate", () -> {
+            admin.submit("/topics/orders/records", "value=" + "x".repeat(1000));
+            return admin.get("/topics?q=orders").body().matches("(?s).*\"In\" class=\"num\">[1-9].*");
+        });
+    }
+
+    @Test
+    void aBrokersPagesShowDisksAndSourcesAndHideSecrets() {
+        assertThat(admin.get("/brokers/1").body()).contains("working", "/brokers/1/maintenance");
+        assertThat(admin.get("/brokers/1/settings").body())
+                .contains("set at startup", "sasl.scram.initial.users", ">hidden<")
+                .doesNotContain("wonder");
+        assertThat(admin.get("/brokers/1/decommission").body())
+                .contains("The cluster would refuse it")
+                .doesNotContain("name=\"confirm\"");
+        assertThat(admin.get("/brokers/1/maintenance").body()).contains("Do not stop this broker");
+        assertThat(admin.get("/brokers/7").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void aMoveExplainsBadInput() {
+        String move = "/topics/orders/partitions/0/move?to=";
+        assertThat(admin.get(move + "1,x").body()).contains("Name the brokers by their ids");
+        assertThat(admin.get(move + "1,1").body()).contains("only once");
+        assertThat(admin.get(move + "9").body())
+                .contains("There is no broker 9")
+                .doesNotContain("Start the move");
+    }
+
+    @Test
+    void aUserWhoMayOnlyLookIsOfferedNoChange() throws IOException {
+        change("/acls", "principal=alice&permission=allow&operation=DESCRIBE&type=CLUSTER&pattern=literal&host=*");
+        change(
+                "/acls",
+                "principal=alice&permission=allow&operation=DESCRIBE&type=TOPIC&name=orders&pattern=literal&host=*");
+        Await.until(
+                "the ACLs apply", () -> fixture.broker().image().acls().all().size() == 2);
+        Visitor alice = loggedIn("user=alice&password=wonder");
+
+        assertThat(alice.get("/").body())
+                .as("the brief health check still notices topics that she may not describe")
+                .contains("Could not check at least " + (PARTITIONS + 1));
+        assertThat(alice.get("/brokers/1").body())
+                .contains("Disks")
+                .doesNotContain("/maintenance", "/decommission", "/settings");
+        assertThat(alice.get("/moves").body())
+                .contains("No replicas are moving")
+                .doesNotContain("/rebalance");
+        assertThat(alice.get("/topics/orders/partitions/0").body())
+                .contains("Raft group")
+                .doesNotContain("/move");
+        assertThat(alice.get("/topics/orders").body()).contains("Partition 0").doesNotContain("/manage", "/settings");
+        for (String action : List.of("/brokers/1/maintenance", "/rebalance")) {
+            assertThat(alice.get(action).statusCode()).as(action).isEqualTo(403);
+        }
+    }
+}
