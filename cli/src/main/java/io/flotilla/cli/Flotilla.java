@@ -4,6 +4,8 @@ import io.flotilla.broker.config.ConfigException;
 import io.flotilla.cli.access.AclCommand;
 import io.flotilla.cli.access.QuotaCommand;
 import io.flotilla.cli.access.UserCommand;
+import io.flotilla.cli.apply.ApplyCommand;
+import io.flotilla.cli.apply.ExportCommand;
 import io.flotilla.cli.cluster.BrokerCommand;
 import io.flotilla.cli.cluster.ClusterCommand;
 import io.flotilla.cli.cluster.DebugCommand;
@@ -73,6 +75,8 @@ import picocli.CommandLine.Spec;
             UserCommand.class,
             AclCommand.class,
             QuotaCommand.class,
+            ApplyCommand.class,
+            ExportCommand.class,
             LogCommand.class,
             CompletionCommand.class,
             DebugCommand.class,

@@ -75,6 +75,13 @@ class WallsTest {
                     "io.netty.util.concurrent..");
 
     @ArchTest
+    static final ArchRule yamlIsForApplyAlone = noClasses()
+            .that(not(named("io.flotilla.cli.apply.YamlValue")))
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.snakeyaml..");
+
+    @ArchTest
     static final ArchRule metricLibrariesAreForMetricsAlone = noClasses()
             .that()
             .resideOutsideOfPackage("io.flotilla.broker.metrics..")

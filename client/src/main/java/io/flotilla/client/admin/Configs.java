@@ -118,7 +118,7 @@ public final class Configs {
         alter(type, name, change, false);
     }
 
-    void alter(Resource type, String name, Change change, boolean validateOnly) {
+    public void alter(Resource type, String name, Change change, boolean validateOnly) {
         List<IncrementalAlterConfigsRequest.Config> configs = new ArrayList<>();
         change.set().forEach((key, value) -> configs.add(new IncrementalAlterConfigsRequest.Config(key, SET, value)));
         change.reset().forEach(key -> configs.add(new IncrementalAlterConfigsRequest.Config(key, DELETE, null)));

@@ -49,8 +49,13 @@ public final class Quotas {
 
     /** Sets and removes quotas of one entity. */
     public void alter(List<Entity> entity, List<Op> changes) {
-        AlterClientQuotasRequest request =
-                new AlterClientQuotasRequest(List.of(new AlterClientQuotasRequest.Entry(entity, changes)), false);
+        alter(entity, changes, false);
+    }
+
+    /** Changes quotas, or only has the cluster check that it could. */
+    public void alter(List<Entity> entity, List<Op> changes, boolean validateOnly) {
+        AlterClientQuotasRequest request = new AlterClientQuotasRequest(
+                List.of(new AlterClientQuotasRequest.Entry(entity, changes)), validateOnly);
         client.retrying(() -> {
             AlterClientQuotasResponse response = client.call(request, AlterClientQuotasResponse.class);
             response.entries()

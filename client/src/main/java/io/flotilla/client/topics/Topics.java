@@ -39,6 +39,16 @@ public final class Topics {
      */
     public CreateTopicsResponse.Topic create(
             String name, Integer partitions, Integer replicationFactor, Map<String, String> configs) {
+        return create(name, partitions, replicationFactor, configs, false);
+    }
+
+    /** Creates a topic, or only has the cluster check that it could. */
+    public CreateTopicsResponse.Topic create(
+            String name,
+            Integer partitions,
+            Integer replicationFactor,
+            Map<String, String> configs,
+            boolean validateOnly) {
         List<CreateTopicsRequest.Config> settings = configs.entrySet().stream()
                 .map(entry -> CreateTopicsRequest.Config.builder()
                         .name(entry.getKey())
@@ -52,6 +62,7 @@ public final class Topics {
                         .replicationFactor(replicationFactor == null ? (short) -1 : replicationFactor.shortValue())
                         .configs(settings)
                         .build()))
+                .validateOnly(validateOnly)
                 .timeoutMs(client.timeoutMs())
                 .build();
         return client.retrying(() -> {

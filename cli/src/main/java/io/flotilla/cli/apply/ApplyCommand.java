@@ -1,0 +1,122 @@
+package io.flotilla.cli.apply;
+
+import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Escapes;
+import io.flotilla.cli.output.Json;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.connection.KafkaClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code flotilla apply}. */
+@Command(
+        name = "apply",
+        description = "Compare a file of topics, ACLs and quotas with the cluster, and apply it.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:done",
+            "1:failed; the message says why",
+            "2:wrong usage",
+            "3:with --check or --yes: the cluster still differs"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class ApplyCommand implements Callable<Integer> {
+    private static final int DIFFERS = 3;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private BootstrapOption cluster;
+
+    @Parameters(paramLabel = "FILE", description = "YAML or JSON, as `flotilla export` writes it.")
+    private Path file;
+
+    @Option(names = "--yes", description = "Make the changes; without it, they are only shown.")
+    private boolean yes;
+
+    @Option(names = "--check", description = "Exit with 3 if the cluster differs from the file.")
+    private boolean check;
+
+    @Option(
+            names = "--prune",
+            paramLabel = "KIND",
+            split = ",",
+            description = "Also delete what the file lacks: topics, settings, acls or quotas.")
+    private List<Kind> pruned = new ArrayList<>();
+
+    @Option(
+            names = "--scope",
+            paramLabel = "PREFIX",
+            description = "Prune only names that start with this. Repeatable.")
+    private List<String> scope = new ArrayList<>();
+
+    @Option(
+            names = "--allow-lockout",
+            description = "Allow changes that take the right to manage ACLs from a principal.")
+    private boolean allowsLockout;
+
+    @Option(names = "--json", description = Json.HELP)
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+        Usage usage = new Usage(spec);
+        usage.requireAtMostOne("--yes", "--check");
+        usage.require(scope.isEmpty() || !pruned.isEmpty(), "--scope limits --prune, which is missing");
+        usage.require(!scope.contains(""), "--scope must not be empty");
+        Definitions definitions = DefinitionsReader.read(file);
+        try (KafkaClient client = cluster.connect()) {
+            Plan plan = new Planner(client, definitions, Set.copyOf(pruned), new Scope(scope)).plan(allowsLockout);
+            if (yes && plan.problems.isEmpty()) {
+                plan.apply();
+            }
+            report(plan);
+            return (check || yes) && plan.differs() ? DIFFERS : 0;
+        }
+    }
+
+    private void report(Plan plan) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(PlanFormat.json(plan));
+        } else {
+            PlanFormat.text(plan, out);
+        }
+        String changes = Amounts.count(plan.changes.size(), "change");
+        if (!plan.problems.isEmpty()) {
+            throw new CommandException(plan.problems.stream()
+                    .map(Escapes::line)
+                    .collect(Collectors.joining("\n", "", "\nNothing was changed.")));
+        }
+        if (plan.failure() != null) {
+            throw new CommandException("%s\nApplied %d of %s. Run the command again to continue."
+                    .formatted(plan.failure(), plan.applied(), changes));
+        }
+        if (json) {
+            return;
+        }
+        if (!plan.changes.isEmpty()) {
+            out.println(
+                    yes
+                            ? "Applied " + changes + "."
+                            : changes + " to make. Nothing was changed; --yes applies the file.");
+        } else if (!plan.differs()) {
+            out.println("The cluster matches the file.");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.flotilla.cli.apply;
+
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.cli.output.Json;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a file.
+ *
+ * @param scope what the file speaks for; nothing outside it is pruned
+ * @param incomplete the kinds of which the exporting user may not have seen everything; they are never pruned
+ */
+record Definitions(
+        Scope scope,
+        Set<Kind> incomplete,
+        SortedMap<String, Topic> topics,
+        SortedSet<Acl> acls,
+        SortedMap<QuotaTarget, SortedMap<String, Double>> quotas) {
+
+    /**
+     * @param partitions null leaves it to the cluster, as for the replication factor
+     * @param settings values without units
+     */
+    record Topic(
+            @Nullable Integer partitions, @Nullable Integer replicationFactor, SortedMap<String, String> settings) {}
+
+    /** The key that names a resource in an ACL's entry, such as {@code transactional-id-prefix}. */
+    static String key(ResourceType type, boolean prefixed) {
+        return word(type) + (prefixed ? "-prefix" : "");
+    }
+
+    static String word(Enum<?> constant) {
+        return Json.name(constant).replace('_', '-');
+    }
+}

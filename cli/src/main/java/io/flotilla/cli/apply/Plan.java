@@ -1,0 +1,65 @@
+package io.flotilla.cli.apply;
+
+import io.flotilla.client.ClientException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The difference between a file and a cluster, and how much of it has been applied. For one thread. */
+final class Plan {
+    final List<Change> changes = new ArrayList<>();
+    /** Reasons why nothing may be applied. */
+    final Set<String> problems = new LinkedHashSet<>();
+    /** Differences that need another command. */
+    final List<String> manual = new ArrayList<>();
+    /** What pruning spares. */
+    final List<String> kept = new ArrayList<>();
+
+    /** How many of the first changes are done. */
+    private int applied;
+
+    private @Nullable String failure;
+
+    /** Orders the changes, and has the cluster check each. */
+    void validate() {
+        changes.sort(Comparator.comparing(Change::step));
+        for (Change change : changes) {
+            try {
+                change.request().send(true);
+            } catch (ClientException e) {
+                if (e.retriable()) {
+                    throw e;
+                }
+                problems.add(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** Stops at the first failure, because later steps rely on earlier ones. */
+    void apply() {
+        try {
+            for (Change change : changes) {
+                change.request().send(false);
+                applied++;
+            }
+        } catch (ClientException e) {
+            failure = String.valueOf(e.getMessage());
+        }
+    }
+
+    int applied() {
+        return applied;
+    }
+
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    boolean differs() {
+        return applied < changes.size() || !manual.isEmpty() || !problems.isEmpty();
+    }
+}

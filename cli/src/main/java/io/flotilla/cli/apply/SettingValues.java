@@ -1,0 +1,100 @@
+package io.flotilla.cli.apply;
+
+import io.flotilla.broker.config.DeletionProtection;
+import io.flotilla.client.SettingUnits;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Compares, judges and formats the values of settings and quotas. */
+final class SettingValues {
+    private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,30}(\\.[0-9]{1,30})?([eE][+-]?[0-9]{1,3})?");
+    private static final List<String> RETENTION = List.of("retention.ms", "retention.bytes", "delete.retention.ms");
+    private static final String CLEANUP_POLICY = "cleanup.policy";
+
+    private SettingValues() {}
+
+    /** Whether brokers read both as the same. Kafka describes a value in its own spelling, not in the user's. */
+    static boolean same(String one, String other) {
+        if (NUMBER.matcher(one.strip()).matches()
+                && NUMBER.matcher(other.strip()).matches()) {
+            return new BigDecimal(one.strip()).compareTo(new BigDecimal(other.strip())) == 0;
+        }
+        return items(one).equals(items(other));
+    }
+
+    private static Set<String> items(String list) {
+        return Arrays.stream(list.split(","))
+                .map(String::strip)
+                .map(item -> item.matches("(?i)true|false") ? item.toLowerCase(Locale.ROOT) : item)
+                .filter(item -> !item.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    static boolean isTrue(@Nullable String value) {
+        return value != null && same(value, "true");
+    }
+
+    static String plain(double limit) {
+        return BigDecimal.valueOf(limit).stripTrailingZeros().toPlainString();
+    }
+
+    /** Returns the value in the largest unit that loses nothing, such as 7d. */
+    static String withUnit(String name, String value) {
+        if (!value.matches("[1-9][0-9]{0,17}")) {
+            return value;
+        }
+        List<String> units = name.endsWith(".ms")
+                ? List.of("d", "h", "m", "s")
+                : name.endsWith(".bytes") || name.endsWith("_byte_rate")
+                        ? List.of("TiB", "GiB", "MiB", "KiB")
+                        : List.of();
+        long amount = Long.parseLong(value);
+        for (String unit : units) {
+            long size = Long.parseLong(SettingUnits.plain(name, "1" + unit));
+            if (amount % size == 0) {
+                return amount / size + unit;
+            }
+        }
+        return value;
+    }
+
+    /**
+     * Says how a change of a topic's setting endangers records.
+     *
+     * @param before the value in effect
+     * @param after null for the cluster's default, which a client cannot always find out
+     */
+    static Optional<String> danger(String name, @Nullable String before, @Nullable String after) {
+        if (before == null) {
+            return Optional.empty();
+        }
+        String danger = null;
+        if (name.equals("remote.storage.enable") && isTrue(before) && !isTrue(after)) {
+            danger = "turning tiered storage off deletes the records that only the object store has";
+        } else if (name.equals(DeletionProtection.NAME) && isTrue(before) && !isTrue(after)) {
+            danger = "the topic loses its protection against deletion";
+        } else if (after == null) {
+            danger = RETENTION.contains(name) || name.equals(CLEANUP_POLICY)
+                    ? "the default of " + name + " may delete records"
+                    : null;
+        } else if (RETENTION.contains(name) && limit(after) < limit(before)) {
+            danger = "a lower " + name + " deletes records";
+        } else if (name.equals(CLEANUP_POLICY) && !items(before).containsAll(items(after))) {
+            danger = "the new cleanup.policy deletes records that the old one keeps";
+        }
+        return Optional.ofNullable(danger);
+    }
+
+    /** A negative limit is none. */
+    private static double limit(String value) {
+        double limit = NUMBER.matcher(value.strip()).matches() ? Double.parseDouble(value) : -1;
+        return limit < 0 ? Double.POSITIVE_INFINITY : limit;
+    }
+}

@@ -1,0 +1,172 @@
+package io.flotilla.cli.apply;
+
+import io.flotilla.broker.config.DeletionProtection;
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.cli.apply.Change.Detail;
+import io.flotilla.cli.apply.Change.Step;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
+import io.flotilla.client.admin.Configs;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.CreatePartitionsRequest;
+import io.flotilla.wire.message.CreatePartitionsResponse;
+import io.flotilla.wire.message.MetadataResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Adds the changes of topics to a plan. */
+final class TopicDifference {
+    private final Planner planner;
+    private final KafkaClient client;
+    private final Plan plan;
+
+    TopicDifference(Planner planner) {
+        this.planner = planner;
+        this.client = planner.client;
+        this.plan = planner.plan;
+    }
+
+    void add() {
+        SortedMap<String, Definitions.Topic> wanted = planner.file.topics();
+        SortedMap<String, MetadataResponse.Topic> live = planner.cluster.topics();
+        if (planner.prunes(Kind.TOPICS) && !planner.seesAllTopics()) {
+            plan.problems.add(
+                    "--prune topics: this user's list of topics may be incomplete; it needs DESCRIBE on the cluster and on every topic in the scope");
+        }
+        List<String> compared = live.values().stream()
+                .filter(topic -> wanted.containsKey(topic.name()) || mayPrune(Kind.TOPICS, topic))
+                .map(MetadataResponse.Topic::name)
+                .toList();
+        Map<String, LiveCluster.Settings> settings = planner.cluster.settings(compared);
+        for (String name : compared) {
+            LiveCluster.Settings now = settings.get(name);
+            Definitions.Topic topic = wanted.get(name);
+            if (now == null) {
+                plan.problems.add("topic " + name + ": reading its settings needs DESCRIBE_CONFIGS on it");
+            } else if (topic == null) {
+                delete(name, now);
+            } else {
+                MetadataResponse.Topic current = Objects.requireNonNull(live.get(name));
+                compareSettings(current, now, topic.settings());
+                compareShape(current, topic);
+            }
+        }
+        // Brokers validate each new topic alone, so they would find such a pair only halfway through.
+        Map<String, String> byMetricForm = new HashMap<>();
+        wanted.forEach((name, topic) -> {
+            if (!live.containsKey(name)) {
+                create(name, topic);
+                String twin = byMetricForm.put(TopicNames.metricForm(name), name);
+                if (twin != null) {
+                    plan.problems.add("topics " + twin + " and " + name + " differ only in '.' and '_'; rename one");
+                }
+            }
+        });
+    }
+
+    private boolean mayPrune(Kind kind, MetadataResponse.Topic topic) {
+        return !LiveCluster.isInternal(topic) && planner.mayPrune(kind, scope -> scope.covers(topic.name()));
+    }
+
+    private void create(String name, Definitions.Topic topic) {
+        List<Detail> details = new ArrayList<>();
+        if (topic.partitions() != null) {
+            details.add(new Detail("partitions", null, topic.partitions().toString()));
+        }
+        if (topic.replicationFactor() != null) {
+            details.add(new Detail(
+                    "replication-factor", null, topic.replicationFactor().toString()));
+        }
+        topic.settings().forEach((key, value) -> details.add(new Detail(key, null, value)));
+        plan.changes.add(new Change(Step.CREATE_TOPIC, name, details, List.of(), validateOnly -> new Topics(client)
+                .create(name, topic.partitions(), topic.replicationFactor(), topic.settings(), validateOnly)));
+    }
+
+    private void compareSettings(MetadataResponse.Topic topic, LiveCluster.Settings now, Map<String, String> wanted) {
+        Configs.Change change = new Configs.Change(new TreeMap<>(), new ArrayList<>());
+        List<Detail> details = new ArrayList<>();
+        wanted.forEach((key, value) -> {
+            String own = now.own().get(key);
+            if (own == null || !SettingValues.same(own, value)) {
+                change.set().put(key, value);
+                details.add(new Detail(key, own, value));
+            }
+        });
+        now.own().forEach((key, value) -> {
+            // Only a file that says false lifts the protection.
+            if (!wanted.containsKey(key) && !key.equals(DeletionProtection.NAME) && mayPrune(Kind.SETTINGS, topic)) {
+                change.reset().add(key);
+                details.add(new Detail(key, value, null));
+            }
+        });
+        List<String> warnings = details.stream()
+                .flatMap(detail ->
+                        SettingValues.danger(detail.name(), now.effective().get(detail.name()), detail.to()).stream())
+                .toList();
+        if (!change.isEmpty()) {
+            plan.changes.add(
+                    new Change(Step.ALTER_SETTINGS, topic.name(), details, warnings, validateOnly -> new Configs(client)
+                            .alter(Configs.Resource.TOPIC, topic.name(), change, validateOnly)));
+        }
+    }
+
+    private void compareShape(MetadataResponse.Topic topic, Definitions.Topic wanted) {
+        String name = topic.name();
+        int before = topic.partitions().size();
+        int after = Objects.requireNonNullElse(wanted.partitions(), before);
+        if (after < before) {
+            plan.problems.add("topic %s has %d partitions and cannot shrink to %d; correct the file, or use a new topic"
+                    .formatted(name, before, after));
+        } else if (after > before) {
+            plan.changes.add(new Change(
+                    Step.ADD_PARTITIONS,
+                    name,
+                    List.of(new Detail("partitions", String.valueOf(before), String.valueOf(after))),
+                    List.of("keys will map to other partitions, so a key's new records can overtake its old ones"),
+                    validateOnly -> addPartitions(name, after, validateOnly)));
+        }
+        int factor = LiveCluster.replicationFactor(topic);
+        if (wanted.replicationFactor() != null && wanted.replicationFactor() != factor) {
+            plan.manual.add(
+                    "topic %s has replication factor %d, and apply moves no data; run `flotilla topic alter %s --replication-factor %d`"
+                            .formatted(name, factor, name, wanted.replicationFactor()));
+        }
+    }
+
+    private void addPartitions(String topic, int total, boolean validateOnly) {
+        CreatePartitionsRequest request = new CreatePartitionsRequest(
+                List.of(new CreatePartitionsRequest.Topic(topic, total, null)), client.timeoutMs(), validateOnly);
+        client.retry(() -> {
+            var result = client.call(request, CreatePartitionsResponse.class)
+                    .results()
+                    .get(0);
+            client.check(
+                    result.errorCode(),
+                    "adding partitions to topic " + topic,
+                    result.errorMessage(),
+                    Right.Operation.ALTER.onTopic(topic));
+        });
+    }
+
+    private void delete(String name, LiveCluster.Settings settings) {
+        if (DeletionProtection.isOn(settings.own())) {
+            plan.kept.add("topic " + name + " is not in the file, and stays because it is protected");
+            return;
+        }
+        plan.changes.add(
+                new Change(Step.DELETE_TOPIC, name, List.of(), List.of("all its records are deleted"), validateOnly -> {
+                    if (!validateOnly) {
+                        new Topics(client).delete(name);
+                    } else if (!planner.cluster.mayOnTopic(Operation.DELETE, name)) {
+                        throw ClientException.fatal("topic " + name + ": deleting it needs DELETE on it");
+                    }
+                }));
+    }
+}

@@ -1,0 +1,235 @@
+package io.flotilla.cli.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.cli.CommandFixture;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code apply} and {@code export} against one broker with an authorizer. Each test keeps to names with its own prefix. */
+class ApplyTest extends CommandFixture {
+    private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
+
+    @TempDir
+    static Path dir;
+
+    private static Broker broker;
+    private static String address;
+
+    @BeforeAll
+    static void startBroker() throws Exception {
+        address = freeAddress();
+        broker = Broker.start(BrokerConfig.of(Map.of(
+                "node.id",
+                "1",
+                "log.dirs",
+                dir.resolve("data").toString(),
+                "metrics.listener",
+                freeAddress(),
+                "listeners",
+                "SASL_PLAINTEXT://" + address,
+                "sasl.enabled.mechanisms",
+                "PLAIN",
+                "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                MODULE + "user_admin=\"secret\" user_ops=\"secret\" user_team=\"secret\";",
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users",
+                "User:admin")));
+        broker.ready().get(60, TimeUnit.SECONDS);
+    }
+
+    @AfterAll
+    static void stopBroker() {
+        broker.shutdown();
+    }
+
+    @Test
+    @Tag("full")
+    void aFileIsShownThenAppliedAndExportedUnchanged() {
+        String file = """
+                scope: [a-]
+
+                topics:
+                  a-orders:
+                    partitions: 2
+                    replication-factor: 1
+                    settings:
+                      retention.ms: 7d
+
+                acls:
+                  - principal: User:alice
+                    topic-prefix: a-
+                    allow: [read]
+                    deny: [write]
+
+                quotas:
+                  - user: a-app
+                    producer_byte_rate: 1MiB
+                """;
+        expect(0, "admin", file, "");
+        assertThat(out())
+                .containsSubsequence(
+                        "+ acl deny", "+ topic a-orders", "retention.ms: 7d", "~ quota", "+ acl allow", "4 changes");
+        expect(3, "admin", file, "--check");
+        expect(0, "admin", file, "--yes");
+        expect(0, "admin", file, "--check --prune topics,settings,acls,quotas");
+        assertThat(export("admin", "a-")).isEqualTo(file);
+
+        expect(0, "admin", file.replace("7d", "1h").replace("partitions: 2", "partitions: 3"), "--yes");
+        assertThat(out())
+                .contains("retention.ms: 7d -> 1h", "! a lower retention.ms deletes records", "partitions: 2 -> 3");
+        expect(1, "admin", file, "--yes");
+        assertThat(err()).contains("cannot shrink to 2");
+        expect(3, "admin", "topics: {a-orders: {replication-factor: 3}}", "--yes");
+        assertThat(out()).contains("flotilla topic alter a-orders --replication-factor 3");
+    }
+
+    @Test
+    void oneRefusedChangeStopsAll() {
+        expect(1, "admin", """
+                topics: {b-good: , b-bad: {settings: {retention.mss: 1}}, b-x.y: , b-x_y: }
+                acls: [{principal: "User:b", topic: b-good, deny: read, host: example}]
+                quotas: [{user: b-app, connection_creation_rate: 1}]
+                """, "--yes");
+        assertThat(err())
+                .contains(
+                        "did you mean retention.ms",
+                        "differ only in",
+                        "from example",
+                        "connection_creation_rate",
+                        "Nothing was changed");
+        assertThat(export("admin", "b-")).isEqualTo("scope: [b-]\n");
+    }
+
+    @Test
+    void pruningDeletesOnlyWhatItIsToldTo() {
+        expect(0, "admin", """
+                topics: {c-kept: {settings: {segment.ms: 1h, deletion.protection: true}}, c-old: , cc: , _schemas: , c-safe: {settings: {deletion.protection: true}}}
+                acls: [{principal: "User:c", topic: c-kept, allow: [read, write], deny: alter}]
+                quotas: [{user: c-app, producer_byte_rate: 1, consumer_byte_rate: 2}]
+                """, "--yes");
+        String smaller = """
+                topics: {c-kept: }
+                acls: [{principal: "User:c", topic: c-kept, allow: read}]
+                quotas: [{user: c-app, producer_byte_rate: 1}]
+                """;
+        expect(0, "admin", smaller, "--check");
+        expect(1, "admin", "topics:\nacls: []", "--yes --prune topics,acls,quotas --scope c-");
+        assertThat(err()).contains("has no topics", "has no acls", "has no quotas");
+
+        expect(0, "admin", smaller, "--yes --prune topics,settings,acls,quotas --scope c- --scope _");
+        assertThat(out())
+                .containsSubsequence(
+                        "segment.ms: 1h -> (default)",
+                        "- quota",
+                        "- topic c-old",
+                        "- acl allow",
+                        "- acl deny",
+                        "= topic c-safe",
+                        "Applied 5 changes");
+        assertThat(export("admin", "c"))
+                .contains("cc:", "c-safe:")
+                .doesNotContain("c-old", "segment.ms", "write", "consumer_byte_rate");
+        assertThat(run("admin", "topic delete c-kept")).isOne();
+        assertThat(err()).contains("is protected", "deletion.protection=false");
+        assertThat(run("admin", "topic trim c-kept --before-offset 0"))
+                .as(err())
+                .isOne();
+        assertThat(err()).contains("is protected", "deletion.protection=false");
+    }
+
+    @Test
+    @Tag("full")
+    void anIncompleteListingPrunesNothing() {
+        expect(0, "admin", """
+                topics: {d-seen: , d-hidden: }
+                acls:
+                  - {principal: "User:team", cluster: kafka-cluster, allow: describe}
+                  - {principal: "User:team", topic: "*", allow: all}
+                  - {principal: "User:team", topic: d-hidden, deny: describe}
+                """, "--yes");
+        String exported = export("team", "d-");
+        assertThat(exported).contains("incomplete: [topics, quotas]").doesNotContain("d-hidden:");
+        expect(1, "admin", exported, "--yes --prune topics");
+        assertThat(err()).contains("marked incomplete");
+        expect(1, "team", "topics: {d-other: }", "--yes --prune topics --scope d-");
+        assertThat(err()).contains("may be incomplete");
+        assertThat(export("admin", "d-")).contains("d-seen:", "d-hidden:");
+    }
+
+    @Test
+    @Tag("full")
+    void aRerunContinuesAfterAFailureAndLockoutNeedsConsent() throws IOException {
+        expect(0, "admin", """
+                acls: [{principal: "User:ops", cluster: kafka-cluster, allow: alter}, {principal: "User:ops", topic-prefix: e-, allow: all}]
+                """, "--yes");
+        // The denial takes effect between the validation and the creation.
+        String file = """
+                topics: {e-1: , e-2: , e-3: }
+                acls: [{principal: "User:ops", topic: e-2, deny: create}]
+                """;
+        expect(1, "ops", file, "--yes --json");
+        JsonNode report = new ObjectMapper().readTree(out());
+        assertThat(report.findValuesAsText("status")).containsExactly("done", "done", "failed", "pending");
+        assertThat(err()).contains("Applied 2 of 4 changes");
+        expect(0, "admin", file, "--yes");
+        assertThat(out()).contains("Applied 2 changes");
+
+        expect(1, "ops", file, "--yes --prune acls");
+        assertThat(err()).contains("User:ops loses the right to manage ACLs", "--allow-lockout");
+        expect(0, "ops", file, "--yes --prune acls --allow-lockout");
+        assertThat(run("ops", "acl list")).isOne();
+    }
+
+    private void expect(int exitCode, String user, String file, String options) {
+        int found = run(user, "apply " + write("cluster.yaml", file) + " " + options);
+        assertThat(found).as(out() + err()).isEqualTo(exitCode);
+    }
+
+    private String export(String user, String scope) {
+        int found = run(user, "export --scope " + scope);
+        assertThat(found).as(err()).isZero();
+        return out();
+    }
+
+    private int run(String user, String command) {
+        Path login = write("client.properties", """
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=PLAIN
+                sasl.jaas.config=%susername="%s" password="secret";
+                """.formatted(MODULE, user));
+        out.reset();
+        err.reset();
+        return flotilla((command.strip() + " -b " + address + " --command-config " + login).split(" ", -1));
+    }
+
+    private static Path write(String name, String text) {
+        try {
+            return Files.writeString(dir.resolve(name), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String freeAddress() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + socket.getLocalPort();
+        }
+    }
+}
