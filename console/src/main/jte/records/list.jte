@@ -1,4 +1,6 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.records.Listing
+@import io.flotilla.console.records.NumberType
 @import io.flotilla.console.web.*
 @import java.util.List
 @param Visit visit
@@ -6,10 +8,15 @@
 !{String topic = visit.text("topic"); boolean tail = !visit.text("tail").isEmpty();}
 @template.topics.frame(visit = visit, topic = topic, head = @`
   <link rel="stylesheet" href="/assets/records.css">
+  <script type="module" src="/assets/records.js"></script>
+  <script type="module" src="/assets/search.js"></script>
   @if(tail)<script type="module" src="/assets/tail.js"></script>@endif
 `, content = @`
-  <form class="toolbar" method="get" action="${visit.path()}">
+  <form class="toolbar filters" method="get" action="${visit.path()}">
     <label>Search <input type="search" name="q" value="${visit.text("q")}" maxlength="200" placeholder="In keys, values and headers"></label>
+    <label>Match @template.ui.select(visit = visit, name = "match", options = List.of("exact", "Exact text", "nocase", "Ignore case", "regex", "Regular expression"))</label>
+    <label class="field">JSON field <input name="field" value="${visit.text("field")}" maxlength="200" placeholder="customer.id = 42 and total > 9.5" title="Compare with = != &lt; &lt;= &gt; &gt;= or ~ (contains). Start a field of the key with key:" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
+    <span class="break"></span>
     @if(tail)
       <input type="hidden" name="tail" value="1">
     @else
@@ -18,6 +25,8 @@
     @endif
     <label>Partitions <input name="partition" value="${visit.text("partition")}" size="7" placeholder="All" title="A number, or a range such as 0-9" autocomplete="off"></label>
     <label>Format @template.ui.select(visit = visit, name = "format", submit = true, options = List.of("text", "Text", "json", "JSON", "hex", "Hex"))</label>
+    <label>Keys @template.ui.select(visit = visit, name = "keys", submit = true, options = NumberType.optionsAfter("", "Auto"))</label>
+    <label>Values @template.ui.select(visit = visit, name = "values", submit = true, options = NumberType.optionsAfter("", "Auto"))</label>
     <label class="check" title="Hides the records of aborted and open transactions"><input type="checkbox" name="committed" value="1" checked="${!visit.text("committed").isEmpty()}" data-submit> Committed only</label>
     <button>Show</button>
   </form>
@@ -25,7 +34,7 @@
     <div class="stack">
       <p class="notice bad" id="problem" role="alert">@template.ui.prose(text = model.problem())</p>
       <%-- A user may have the right to write but not to read. --%>
-      @if(!visit.readOnly() && model.refusal().status() == 403)<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
+      @if(!visit.readOnly() && model.refusal().status() == 403 && visit.may().onListedTopic(Operation.WRITE, topic))<p><a class="button" href="${visit.path()}/new">Produce</a></p>@endif
     </div>
   @else
     @template.records.results(visit = visit, listing = model.get(), tail = tail)

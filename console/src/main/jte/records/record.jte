@@ -1,24 +1,29 @@
 @import io.flotilla.client.Amounts
 @import io.flotilla.client.records.Found
+@import io.flotilla.client.records.Outcome
 @import io.flotilla.client.records.RecordBrowser
+@import io.flotilla.console.records.Listing
 @import io.flotilla.console.records.Rendering
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Found found
 @param Rendering rendering
+@param boolean republish
 @param boolean single = false
 !{String topic = visit.text("topic"); String link = Links.topic(topic) + "/records/" + found.partition() + "/" + found.offset();}
 !{String command = "flotilla consume " + topic + " --partition " + found.partition() + " --offset " + found.offset() + " -n " + (found.nextOffset() - found.offset());}
+!{String types = Listing.numberTypes(visit); String query = types.replaceFirst("&", "?");}
 <div class="record-meta">
-  @if(!single)<a href="${link}">Partition ${found.partition()} · offset ${Formats.number(found.offset())}</a>@endif
-  <span class="muted">${found.timestamp() < 0 ? "No timestamp" : Formats.time(found.timestamp())}</span>
+  @if(!single)<a href="${link + query}">Partition ${found.partition()} · offset ${Formats.number(found.offset())}</a>@endif
+  <span class="muted">@template.records.time(millis = found.timestamp(), style = "both")</span>
   @if(found instanceof Found.Preview sized && sized.value() != null)<span class="muted push">${Amounts.bytes(sized.value().storedBytes())}</span>@endif
 </div>
 @if(found instanceof Found.Preview record)
+  @if(record.outcome() != Outcome.COMMITTED)<p class="outcome">@template.records.outcome(outcome = record.outcome(), explained = true)</p>@endif
   <dl class="record">
     @if(record.key() != null || single)
       <dt>Key</dt>
-      <dd class="${record.key() == null ? "muted" : "mono"}">${record.key() == null ? "None" : rendering.inline(record.key())}@template.records.schema(bytes = record.key())</dd>
+      <dd class="${record.key() == null ? "muted" : "mono"}">${record.key() == null ? "None" : rendering.inline(record.key())}@if(record.key() != null) <span class="muted">${Rendering.asNumber(record.key())}</span>@endif@template.records.schema(bytes = record.key())</dd>
     @endif
     @if(record.headerCount() > 0)
       <dt>Headers</dt>
@@ -39,12 +44,19 @@
         @template.records.schema(bytes = record.value())
         @if(!record.value().isWhole())
           <p class="muted">The first ${Amounts.bytes(record.value().head().length)}.
-            @if(single)<code>${command}${record.value().isDecoded() ? " --decode" : ""}</code> prints all of it.@else<a href="${link}">Show more</a>@endif
+            @if(single)<code>${command}${record.value().isDecoded() && !record.value().schema().id().isEmpty() ? " --decode" : ""}</code> prints all of it.@else<a href="${link + query}">Show more</a>@endif
           </p>
         @endif
       @endif
     </dd>
   </dl>
+  <div class="row actions">
+    @if(record.key() != null)<button type="button" data-copy="${link}/copy?part=key${types}">Copy key</button>@endif
+    @if(record.value() != null)<button type="button" data-copy="${link}/copy?part=value${types}">Copy value</button>@endif
+    <button type="button" data-copy="${link}/copy?part=record${types}" title="One line for flotilla produce --json">Copy record</button>
+    @if(republish)<a class="button" href="${link}/republish${query}">Republish</a>@endif
+    <span class="muted" role="status"></span>
+  </div>
 @elseif(found instanceof Found.Oversized batch)
   <p class="notice info">
     <strong>Too large to show or search.</strong>

@@ -1,16 +1,23 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.client.records.Found
 @import io.flotilla.console.records.Listing
+@import io.flotilla.console.records.RepublishForm
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Listing listing
 @param boolean tail
-!{var page = listing.page(); String topic = visit.text("topic"); boolean search = !visit.text("q").isEmpty();}
+!{var page = listing.page(); String topic = visit.text("topic"); boolean search = listing.search(); boolean republish = RepublishForm.isOffered(visit);}
 !{boolean atAnEnd = visit.text("after").isEmpty() && visit.text("before").isEmpty() && !visit.text("from").matches("offset|time");}
 <div id="gaps">
   @if(!page.unavailable().isEmpty())
     <p class="notice warn"><strong>Some records are missing.</strong>
-      No leader answered in time for ${page.unavailable().size() == 1 ? "partition" : "partitions"}
-      @for(int partition : page.unavailable())<a href="${Links.partition(topic, partition)}">${partition}</a>${partition == page.unavailable().last() ? "." : ","} @endfor
+      @if(!listing.leaderless().isEmpty())
+        !{var leaderless = listing.leaderless();}
+        No leader answered in time for ${leaderless.size() == 1 ? "partition" : "partitions"}
+        @for(int partition : leaderless)<a href="${Links.partition(topic, partition)}">${partition}</a>${partition == leaderless.get(leaderless.size() - 1) ? "." : ","} @endfor
+      @endif
+      @for(String cause : listing.causes().stream().limit(3).toList())@template.ui.prose(text = cause) @endfor
+      @if(listing.causes().size() > 3)${Formats.count(listing.causes().size() - 3, "more partition")} failed.@endif
     </p>
   @endif
   @if(listing.undecoded() != null)
@@ -23,33 +30,39 @@
 </div>
 <section class="card">
   <header class="records-head">
-    <h2>${tail ? "Live tail, newest first" : listing.summary(search)}</h2>
+    <h2 id="summary">${tail ? "Live tail, newest first" : listing.summary()}</h2>
     <div class="row">
+      <button type="button" id="utc" aria-pressed="false" title="Show times in UTC instead of local time">UTC</button>
       @if(tail)
         <a class="button" href="${visit.link("tail", "")}">Leave the tail</a>
       @else
+        <a class="button" data-download="jsonl" href="${listing.download(visit, "jsonl")}" title="Download all matching records" aria-label="Download as JSON Lines">↓ JSON Lines</a>
+        <a class="button" data-download="csv" href="${listing.download(visit, "csv")}" title="Download all matching records" aria-label="Download as CSV">↓ CSV</a>
         <a class="button" href="${visit.link("tail", "1", "from", "", "at", "", "after", "", "before", "")}">Live tail</a>
       @endif
-      @if(!visit.readOnly())<a class="button primary" href="${visit.path()}/new">Produce</a>@endif
+      @if(!visit.readOnly() && visit.may().onTopic(Operation.WRITE, topic))<a class="button primary" href="${visit.path()}/new">Produce</a>@endif
     </div>
   </header>
-  <ol class="records" id="records" data-poll="${tail ? listing.poll(visit) : null}">
+  <div class="task" id="download" hidden><progress aria-label="Download"></progress><span role="status"></span><button type="button">Stop and save</button></div>
+  <div class="task" id="search" hidden><progress aria-label="Search"></progress><span role="status"></span><button type="button">Stop</button></div>
+  <div class="line titles" aria-hidden="true"><span>Partition · offset</span><span id="zone">Time</span><span>Key</span><span>Value</span></div>
+  <ol class="records" id="records" data-poll="${tail ? listing.poll(visit) : null}" data-search="${search && !tail}" data-busy="${listing.busy()}"
+      data-covered="${page.covered()}" data-remaining="${page.remaining()}" data-order="${listing.forward() ? "oldest first" : "newest first"}">
     @for(Found found : page.found())
-      <li>@template.records.record(visit = visit, found = found, rendering = listing.rendering())</li>
+      @template.records.row(visit = visit, found = found, rendering = listing.rendering(), republish = republish)
     @endfor
-    @if(tail && page.remaining() > 0 && !visit.text("seen").isEmpty())
-      <li class="muted">Skipped ${Formats.count(page.remaining(), "offset")} to keep up.</li>
+    @if(tail && !listing.busy() && page.remaining() > 0 && !visit.text("seen").isEmpty())
+      <li class="muted skipped">Skipped ${Formats.count(page.remaining(), "offset")} to keep up.</li>
     @endif
   </ol>
   @if(page.found().isEmpty())
     @if(tail)
       @template.ui.empty(title = "Waiting for records", content = @`They appear here within a second.`)
     @elseif(!page.unavailable().isEmpty() && page.covered() == 0)
-      @template.ui.empty(title = "No records could be read", content = @`Follow the links above to see why, or reload the page.`)
+      @template.ui.empty(title = "No records could be read", content = @`The notice above says why. Reload the page to try again.`)
     @elseif(search)
       @template.ui.empty(title = listing.stoppedEarly() ? "No match so far" : "No match", content = @`
-        The search looks for this exact text, with its case.
-        @if(listing.stoppedEarly())It reads a limited amount at a time, and can continue where it stopped.@endif
+        The search looks at keys, values and headers, decoded where that is possible.
       `)
     @elseif(atAnEnd && page.remaining() == 0)
       @template.ui.empty(title = "No records yet", content = @`

@@ -1,5 +1,5 @@
 <%-- The field that Visit.requireConfirmation checks. --%>
 @param String name
 <label><span>Type <code>${name}</code> to confirm</span>
-  <input name="confirm" data-confirm="${name}" autocomplete="off" autocapitalize="off" spellcheck="false" required>
+  <input name="confirm" data-confirm="${io.flotilla.console.web.VisibleText.of(name)}" autocomplete="off" autocapitalize="off" spellcheck="false" required>
 </label>

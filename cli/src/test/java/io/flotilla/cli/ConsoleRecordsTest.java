@@ -8,17 +8,27 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Producer;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.record.Compression;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,7 +48,8 @@ class ConsoleRecordsTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        fixture = new ConsoleFixture(dir, false);
+        fixture = new ConsoleFixture(
+                dir, false, Map.of("transaction.state.log.num.partitions", "1", "offsets.topic.num.partitions", "1"));
         visitor = fixture.visitor(fixture.startConsole(Map.of()));
         try (KafkaClient client = KafkaClient.connect(fixture.bootstrap(), 60_000)) {
             new Topics(client).create("t", 1, 1, Map.of("max.message.bytes", "10000000"));
@@ -76,10 +87,132 @@ class ConsoleRecordsTest {
         "?from=offset&at=-1,         is not an offset",
         "?from=time&at=yesterday,    is not a time",
         "?partition=1,               a range within 0-0",
+        "/download?as=xml,           must be jsonl or csv",
+        "/download?as=csv,           INCOMPLETE: Offsets 120 to 120 of partition 0 are too large",
+        "/0/120/republish,           too large for the console",
+        "/0/7/copy?part=value,       (7)",
+        "?values=int32,              674838825",
+        "?keys=int8,                 must be int16",
         "?before=0-x,                This link is damaged"
     })
     void eachAddressShowsItsRecordsOrSaysWhatIsWrong(String address, String text) {
         assertThat(visitor.get(RECORDS + address).body()).contains(text);
+    }
+
+    @Test
+    void recordsShowTheOutcomeOfTheirTransactionAlsoBehindAnOpenOne() throws Exception {
+        create("txn", 1);
+        try (KafkaProducer<String, String> slow = transactional("slow");
+                KafkaProducer<String, String> quick = transactional("quick")) {
+            send(quick, "early");
+            quick.abortTransaction();
+            send(slow, "open");
+            send(quick, "late");
+            quick.abortTransaction();
+            send(quick, "x".repeat(900_000));
+            quick.send(new ProducerRecord<>("txn", "y".repeat(900_000))).get();
+            quick.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition("txn", 0), new OffsetAndMetadata(4711)), groupMetadata("billing\u202e"));
+            quick.commitTransaction();
+            // The next transaction starts once the markers of this one are written.
+            send(quick, "last");
+
+            assertThat(Pattern.compile("data-outcome=\"(\\w+)")
+                            .matcher(visitor.get("/topics/txn/records").body())
+                            .results()
+                            .map(found -> found.group(1)))
+                    .containsExactly("OPEN", "COMMITTED", "COMMITTED", "ABORTED", "OPEN", "ABORTED");
+            assertThat(visitor.get("/topics/txn/records/0/0").body()).contains("Its transaction was aborted");
+            assertThat(visitor.get("/topics/txn/records/download?as=jsonl").body())
+                    .contains(
+                            "\"aborted\",\"key\":null,\"value\":\"late\"",
+                            "\"open\",\"key\":null,\"value\":\"open\"",
+                            "{\"incomplete\":");
+            assertThat(visitor.get("/topics/txn/records/download?as=csv&committed=1")
+                            .body())
+                    .hasLineCount(1);
+            assertThat(visitor.get("/topics/__consumer_offsets/records?field=offset%3D4711")
+                            .body())
+                    .contains("1 match in", "OffsetCommit", "U+202E")
+                    .doesNotContain("\u202e");
+        }
+    }
+
+    @Test
+    void aDownloadInStepsAndARepublishKeepEveryByte() {
+        create("source", 2);
+        create("copy", 2);
+        String lines =
+                "{\"partition\":0,\"keyBase64\":\"/wA=\",\"value\":null,\"headers\":[{\"key\":\"h\",\"value\":null}]}\n"
+                        + ("{\"partition\":1,\"value\":\"-" + "v".repeat(400_000) + "\"}\n").repeat(4);
+        produce("source", lines);
+        String file = download("source", "jsonl");
+        assertThat(file).hasLineCount(5).contains("\"keyBase64\":\"/wA=\",\"value\":null");
+        produce("copy", file);
+        assertThat(download("copy", "jsonl").replace("\"copy\"", "\"source\"").equals(file))
+                .isTrue();
+        assertThat(download("source", "csv")).hasLineCount(6).contains(",\"'-vvv");
+
+        String form = "to=source&key=7&keyAs=int32&keep=value&keep=headers";
+        assertThat(visitor.submit("/topics/source/records/1/0/republish", form).statusCode())
+                .isEqualTo(303);
+        assertThat(visitor.get("/topics/source/records/1/4/copy?part=key&keys=int32")
+                        .body())
+                .isEqualTo("7");
+        assertThat(visitor.get("/topics/source/records/1/4/copy?part=value").body())
+                .hasSize(400_001);
+    }
+
+    private static String download(String topic, String format) {
+        StringBuilder file = new StringBuilder();
+        Optional<String> next = Optional.of("/topics/" + topic + "/records/download?as=" + format);
+        for (int steps = 0; next.isPresent() && steps < 100; steps++) {
+            HttpResponse<String> step = visitor.get(next.get(), "X-Console", "1");
+            assertThat(step.body().length()).isLessThan(1_500_000);
+            file.append(step.body());
+            next = step.headers().firstValue("x-next");
+        }
+        return file.toString();
+    }
+
+    private static void create(String topic, int partitions) {
+        try (KafkaClient client = KafkaClient.connect(fixture.bootstrap(), 60_000)) {
+            new Topics(client).create(topic, partitions, 1, Map.of());
+        }
+    }
+
+    private static void produce(String topic, String lines) {
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        int code = Flotilla.run(
+                new ByteArrayInputStream(lines.getBytes(UTF_8)),
+                said,
+                said,
+                "produce",
+                topic,
+                "--json",
+                "--keep-partitions",
+                "-b",
+                fixture.bootstrap());
+        assertThat(code).as(said.toString(UTF_8)).isZero();
+    }
+
+    private static KafkaProducer<String, String> transactional(String id) {
+        KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", fixture.bootstrap(), "transactional.id", id),
+                new StringSerializer(),
+                new StringSerializer());
+        producer.initTransactions();
+        return producer;
+    }
+
+    @SuppressWarnings("removal") // a real consumer would have to join first
+    private static ConsumerGroupMetadata groupMetadata(String group) {
+        return new ConsumerGroupMetadata(group);
+    }
+
+    private static void send(KafkaProducer<String, String> producer, String value) throws Exception {
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>("txn", value)).get();
     }
 
     @Test

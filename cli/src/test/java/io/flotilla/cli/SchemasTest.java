@@ -215,6 +215,10 @@ class SchemasTest {
         assertThat(console.get("/topics/orders/records?q=4711").body())
                 .contains("1 match in", "anchor", "searched as bytes")
                 .doesNotContain("rope");
+        assertThat(console.get("/topics/orders/records?field=item%3Danchor").body())
+                .contains("1 match in", "4711");
+        assertThat(console.get("/topics/orders/records/download?as=jsonl").body())
+                .contains("\"valueDecoded\":{", "\"valueBase64\":");
         assertThat(console.get("/topics/orders/records?format=hex").body()).doesNotContain("4711");
 
         String changed = form("orders-value", record("Order", ITEM, COUNT, NOTE));

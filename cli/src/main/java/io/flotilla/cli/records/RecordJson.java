@@ -138,7 +138,8 @@ final class RecordJson {
                 case "headers" -> headers = isNull ? List.of() : headers();
                 case "partition" -> partition = isNull ? null : (int) number(field, 0, Integer.MAX_VALUE);
                 case "timestamp" -> timestamp = isNull ? null : number(field, -1, Long.MAX_VALUE);
-                case "topic", "offset", "keyError", "valueError" -> parser.skipChildren();
+                case "topic", "offset", "keyError", "valueError", "keyDecoded", "valueDecoded", "transaction" ->
+                    parser.skipChildren();
                 case "keySchema", "valueSchema" -> {
                     String part = field.replace("Schema", "");
                     require(

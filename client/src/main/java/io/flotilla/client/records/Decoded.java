@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a {@link Decoder} made of a key or value. Exactly one of {@code json} and {@code problem} is null.
  *
- * @param schemaId a number, or a GUID
+ * @param schemaId a number or a GUID; empty for a layout that needs no registry
  * @param subject null if it is unknown
  * @param version the schema's version in that subject
  */

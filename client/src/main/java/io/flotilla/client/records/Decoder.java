@@ -16,4 +16,10 @@ public interface Decoder {
     /** Returns null for bytes that name no schema. It neither keeps nor changes the buffers. */
     @Nullable
     Decoded decode(String topic, boolean isKey, ByteBuf bytes, List<RecordHeader> headers);
+
+    /** Like {@link #decode} for a value, whose layout may depend on its key. */
+    default @Nullable Decoded decodeValue(
+            String topic, @Nullable ByteBuf key, ByteBuf value, List<RecordHeader> headers) {
+        return decode(topic, false, value, headers);
+    }
 }

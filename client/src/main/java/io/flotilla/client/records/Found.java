@@ -31,7 +31,8 @@ public sealed interface Found {
             @Nullable Excerpt key,
             @Nullable Excerpt value,
             List<Header> headers,
-            int headerCount)
+            int headerCount,
+            Outcome outcome)
             implements Found {
         @Override
         public long nextOffset() {

@@ -37,6 +37,10 @@ final class PartitionScan {
         return reader.partition().partition();
     }
 
+    RecordScan whole(long until) {
+        return new RecordScan(reader, border, Math.min(end, until));
+    }
+
     boolean hasFound() {
         return !found.isEmpty();
     }
@@ -63,36 +67,43 @@ final class PartitionScan {
         return forward ? end - position() : position() - start;
     }
 
-    /** Fetches once, and returns the bytes that took. */
+    /** Moves the border, as a rule with one fetch, and returns the bytes that took. */
     long advance() {
         return forward ? advanceForward() : advanceBackward();
     }
 
     private long advanceForward() {
-        WindowReader.Window window = reader.read(border, end);
+        WindowReader.Window window = reader.read(border, border, end);
         found.addAll(window.found());
         border = window.reached();
         return window.bytes();
     }
 
     private long advanceBackward() {
-        long from = Math.max(start, border - width);
-        WindowReader.Window window = reader.read(from, border);
-        if (window.reached() < border) {
+        // One fetch reads on only one side of the last stable offset.
+        long floor = border > reader.stable() ? Math.max(start, reader.stable()) : start;
+        long from = Math.max(floor, border - width);
+        boolean searching = !reader.query().filter().equals(RecordFilter.ALL);
+        WindowReader.Window window = reader.read(searching ? floor : from, from, border);
+        long bytes = window.bytes();
+        while (window.reached() < border) {
             // The newest records of the window did not fit.
             width = Math.max(1, (window.reached() - from) * 3 / 4);
-            return window.bytes();
+            from = Math.max(floor, border - width);
+            window = reader.read(from, from, border);
+            bytes += window.bytes();
         }
         window.found().forEach(found::addFirst);
         boolean full = window.found().size() == reader.keep();
         border = clamp(
                 found.isEmpty()
-                        ? from
-                        : Math.min(full ? border : from, found.getLast().offset()));
+                        ? window.began()
+                        : Math.min(
+                                full ? border : window.began(), found.getLast().offset()));
         if (!full && window.usedBytes() < reader.fetchBytes() / 2) {
             width *= 2;
         }
-        return window.bytes();
+        return bytes;
     }
 
     private long clamp(long offset) {

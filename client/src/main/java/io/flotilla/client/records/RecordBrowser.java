@@ -1,21 +1,23 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Offsets;
+import io.flotilla.client.topics.StoreOutage;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,13 +32,16 @@ public final class RecordBrowser {
     public static final int MAX_BATCH_BYTES = 4 << 20;
 
     private static final int MIN_FETCH_BYTES = 64 << 10;
-    private static final int MAX_FETCH_BYTES = 1 << 20;
+    static final int MAX_FETCH_BYTES = 1 << 20;
+
+    private static final Set<ErrorCode> NO_LEADER =
+            Set.of(ErrorCode.NETWORK_EXCEPTION, ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
     private final KafkaClient client;
     private final String topic;
     private final RecordQuery query;
     private final TopicDirectory directory;
-    private final SortedSet<Integer> unavailable = new TreeSet<>();
+    private final SortedMap<Integer, String> unavailable = new TreeMap<>();
     private long bytesRead;
 
     /** When the fetches began. The lookups do not count, or one broker that hangs would leave no time for the others. */
@@ -49,7 +54,7 @@ public final class RecordBrowser {
      * @param next where the next page begins in each partition
      * @param covered the offsets that this page has dealt with
      * @param remaining the offsets that lie ahead
-     * @param unavailable the partitions whose leader did not answer
+     * @param unavailable the partitions that could not be read, each with the cause; that is empty if no leader answered
      */
     public record Page(
             List<Found> found,
@@ -57,7 +62,7 @@ public final class RecordBrowser {
             SortedMap<Integer, Long> next,
             long covered,
             long remaining,
-            SortedSet<Integer> unavailable) {}
+            SortedMap<Integer, String> unavailable) {}
 
     /** Looks up the topic, and fails if it does not exist. */
     public RecordBrowser(KafkaClient client, String topic, RecordQuery query) {
@@ -90,6 +95,21 @@ public final class RecordBrowser {
         return page(open(partitions, new Position.End(), Map.of(), seen), seen);
     }
 
+    /**
+     * Prepares to read whole records. The query must go forward. Fails if the partition cannot be read.
+     *
+     * @param until the exclusive end, unless the partition ends before
+     */
+    public RecordScan scan(int partition, Position from, long until) {
+        List<PartitionScan> scans = open(List.of(partition), from, Map.of(), Map.of());
+        if (scans.isEmpty()) {
+            String cause = unavailable.getOrDefault(partition, "");
+            throw ClientException.network(
+                    cause.isEmpty() ? "the leader of " + topic + "-" + partition + " did not answer" : cause);
+        }
+        return scans.get(0).whole(until);
+    }
+
     /** A partition that could not be opened keeps its offset in {@code earlier}. */
     private Page page(List<PartitionScan> scans, Map<Integer, Long> earlier) {
         SortedMap<Integer, Long> began = positions(scans, earlier);
@@ -103,11 +123,12 @@ public final class RecordBrowser {
     private List<PartitionScan> open(
             Collection<Integer> numbers, Position from, Map<Integer, Long> resume, Map<Integer, Long> floors) {
         List<TopicPartition> partitions = numbers.stream().map(this::partition).toList();
-        Map<TopicPartition, Long> ends = offsets(partitions, Topics.LATEST);
-        Map<TopicPartition, Long> starts = offsets(ends.keySet(), Topics.EARLIEST);
-        Map<TopicPartition, Long> timed = from instanceof Position.Time since
-                ? offsets(ends.keySet(), Math.max(0, since.time().toEpochMilli()))
-                : Map.of();
+        Map<TopicPartition, Long> stable = offsets(partitions, Topics.LATEST, Isolation.READ_COMMITTED);
+        Map<TopicPartition, Long> ends = query.isolation() == Isolation.READ_COMMITTED
+                ? stable
+                : offsets(stable.keySet(), Topics.LATEST, Isolation.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> starts = offsets(ends.keySet(), Topics.EARLIEST, query.isolation());
+        Map<TopicPartition, Long> timed = from instanceof Position.Time since ? offsetsAt(since, starts) : Map.of();
         // Each partition gets a share of the limits, so that the first few cannot use them up.
         int share = Math.max(1, partitions.size());
         int keep = Math.min(query.maxRecords(), 2 * query.maxRecords() / share + 2);
@@ -116,13 +137,14 @@ public final class RecordBrowser {
         for (TopicPartition partition : partitions) {
             Long start = starts.get(partition);
             Long end = ends.get(partition);
-            if (start == null || end == null) {
-                unavailable.add(partition.partition());
+            if (start == null || end == null || unavailable.containsKey(partition.partition())) {
+                unavailable.putIfAbsent(partition.partition(), "");
                 continue;
             }
             long offset = resume.getOrDefault(
                     partition.partition(), offsetOf(from, start, end, timed.getOrDefault(partition, end)));
-            WindowReader reader = new WindowReader(client, directory, partition, query, keep, fetchBytes);
+            WindowReader reader = new WindowReader(
+                    client, directory, partition, query, keep, fetchBytes, stable.getOrDefault(partition, end));
             long floor = Math.max(start, floors.getOrDefault(partition.partition(), start));
             scans.add(new PartitionScan(reader, Math.min(floor, end), end, offset));
         }
@@ -137,8 +159,26 @@ public final class RecordBrowser {
         return partition;
     }
 
-    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, long timestamp) {
-        return new Offsets(client).available(directory, partitions, timestamp, query.isolation());
+    private Map<TopicPartition, Long> offsets(
+            Collection<TopicPartition> partitions, long timestamp, Isolation isolation) {
+        return new Offsets(client)
+                .available(
+                        directory,
+                        partitions,
+                        timestamp,
+                        isolation,
+                        (partition, failure) -> fail(partition.partition(), failure));
+    }
+
+    /** Looking up a time may need the object store. */
+    private Map<TopicPartition, Long> offsetsAt(Position.Time since, Map<TopicPartition, Long> starts) {
+        long timestamp = Math.max(0, since.time().toEpochMilli());
+        return new Offsets(client)
+                .available(directory, starts.keySet(), timestamp, query.isolation(), (partition, failure) -> {
+                    StoreOutage.explain(client, directory, partition, starts.getOrDefault(partition, 0L))
+                            .ifPresent(outage -> unavailable.put(partition.partition(), outage));
+                    fail(partition.partition(), failure);
+                });
     }
 
     private static long offsetOf(Position position, long start, long end, long atTime) {
@@ -178,7 +218,7 @@ public final class RecordBrowser {
         while (advanced) {
             advanced = false;
             for (PartitionScan scan : scans) {
-                if (scan.needsMore() && !unavailable.contains(scan.partition()) && withinLimits()) {
+                if (scan.needsMore() && !unavailable.containsKey(scan.partition()) && withinLimits()) {
                     advance(scan);
                     advanced = true;
                 }
@@ -193,8 +233,13 @@ public final class RecordBrowser {
             if (!e.retriable()) {
                 throw e;
             }
-            unavailable.add(scan.partition());
+            fail(scan.partition(), e);
         }
+    }
+
+    private void fail(int partition, ClientException failure) {
+        unavailable.putIfAbsent(
+                partition, NO_LEADER.contains(failure.error()) ? "" : String.valueOf(failure.getMessage()));
     }
 
     private boolean withinLimits() {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Which records a {@link RecordBrowser} returns, and how much it may read for them.
  *
- * @param search text that the key, the value or a header must contain, in UTF-8 and with this case; empty for all records
  * @param maxRecords how many to return
  * @param excerptBytes how much to keep of each value; a key gets a quarter of it, and so do all headers together
  * @param maxBytes stop after about so many bytes, fetched or decompressed
@@ -16,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record RecordQuery(
         Direction direction,
-        String search,
+        RecordFilter filter,
         Isolation isolation,
         int maxRecords,
         int excerptBytes,

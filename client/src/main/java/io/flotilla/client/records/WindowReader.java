@@ -1,10 +1,12 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.ClippedFrame;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.StoreOutage;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.fetched.AbortedBatches;
 import io.flotilla.wire.frame.ErrorCode;
@@ -13,20 +15,25 @@ import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.InvalidBatchException;
+import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the records that match a query in a range of offsets, with one fetch. For one thread.
  *
  * @param keep how many matches a window holds: the first of a forward query, the last of a backward one
  * @param fetchBytes how much a window reads, as stored and decompressed; its last batch may exceed that
+ * @param stable the last stable offset
  */
 @NullMarked
 record WindowReader(
@@ -35,7 +42,8 @@ record WindowReader(
         TopicPartition partition,
         RecordQuery query,
         int keep,
-        int fetchBytes) {
+        int fetchBytes,
+        long stable) {
     /** The records exist, so a broker takes this time only to read them from remote storage. */
     private static final int WAIT_MS = 1_000;
 
@@ -43,40 +51,55 @@ record WindowReader(
      * The result of one fetch.
      *
      * @param found in the order of offsets
-     * @param reached the first offset that was not examined; greater than the window's first
+     * @param began the first offset that was examined
+     * @param reached the first offset that was not examined; greater than {@code began}
      * @param usedBytes the size of the batches that were examined, decompressed
      * @param bytes what the fetch cost, including batches beyond the window
      */
-    record Window(List<Found> found, long reached, long usedBytes, long bytes) {}
+    record Window(List<Found> found, long began, long reached, long usedBytes, long bytes) {}
 
-    /** Reads from an offset toward an exclusive end. */
-    Window read(long from, long to) {
-        FetchResponse.Partition fetched = fetch(from);
-        ByteBuf records = fetched.records();
-        Walk walk = new Walk(from, to, new AbortedBatches(fetched));
-        int size = records == null ? 0 : records.readableBytes();
-        if (records != null && size > RecordBrowser.MAX_BATCH_BYTES) {
-            // It may be clipped, so only its header counts.
-            walk.visit(new RecordBatch().wrap(records, records.readerIndex()));
-            return walk.result(ClippedFrame.HEAD_BYTES);
-        }
-        FetchedBatches.forEach(partition, records, walk::visit);
-        return walk.result(size);
+    /**
+     * Reads from an offset toward an exclusive end.
+     *
+     * @param floor at most {@code from}; the first batch's records from this offset on are examined too, since they come anyway
+     */
+    Window read(long floor, long from, long to) {
+        return new Walk(floor, from, to, null).run();
     }
 
-    private FetchResponse.Partition fetch(long offset) {
+    /** Hands the matches to a visitor instead of keeping them, and returns the first offset that it did not examine. */
+    long visit(long from, long to, RecordScan.Visitor visitor) {
+        return new Walk(from, from, to, visitor).run().reached();
+    }
+
+    /** Fetches what is there now, also of open transactions. */
+    FetchResponse.Partition fetchAhead(long offset) {
+        return fetch(offset, Isolation.READ_UNCOMMITTED, 0, RecordBrowser.MAX_FETCH_BYTES);
+    }
+
+    /** Of a batch above {@link RecordBrowser#MAX_BATCH_BYTES}, which may be clipped, only the header is valid. */
+    void forEachBatch(FetchResponse.Partition fetched, Predicate<RecordBatch> visitor) {
+        ByteBuf records = fetched.records();
+        if (records != null && records.readableBytes() > RecordBrowser.MAX_BATCH_BYTES) {
+            boolean unused = visitor.test(new RecordBatch().wrap(records, records.readerIndex()));
+        } else {
+            FetchedBatches.forEach(partition, records, visitor);
+        }
+    }
+
+    private FetchResponse.Partition fetch(long offset, Isolation isolation, int waitMs, int bytes) {
         FetchRequest request = FetchRequest.builder()
-                .maxWaitMs(Math.min(WAIT_MS, client.timeoutMs() / 2))
+                .maxWaitMs(waitMs)
                 .minBytes(1)
-                .maxBytes(fetchBytes)
-                .isolationLevel(query.isolation().code())
+                .maxBytes(bytes)
+                .isolationLevel(isolation.code())
                 .topics(List.of(FetchRequest.Topic.builder()
                         .topic(partition.topic())
                         .topicId(directory.id(partition.topic()))
                         .partitions(List.of(FetchRequest.Partition.builder()
                                 .partition(partition.partition())
                                 .fetchOffset(offset)
-                                .partitionMaxBytes(fetchBytes)
+                                .partitionMaxBytes(bytes)
                                 .build()))
                         .build()))
                 .build();
@@ -94,7 +117,10 @@ record WindowReader(
             // Retention was faster. The next page begins at the new start.
             throw ClientException.of(ErrorCode.OFFSET_NOT_AVAILABLE, doing, "offset " + offset + " was just deleted");
         }
-        client.check(fetched.errorCode(), doing, null, Operation.READ.onTopic(partition.topic()));
+        String outage = fetched.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
+                ? StoreOutage.explain(client, directory, partition, offset).orElse(null)
+                : null;
+        client.check(fetched.errorCode(), doing, outage, Operation.READ.onTopic(partition.topic()));
         return fetched;
     }
 
@@ -104,25 +130,77 @@ record WindowReader(
         private final Deque<Supplier<Found>> found = new ArrayDeque<>();
         private final long from;
         private final long to;
+        private final RecordScan.@Nullable Visitor visitor;
+        private final FetchResponse.Partition fetched;
         private final AbortedBatches aborted;
+
+        /** Null below the last stable offset. */
+        private final @Nullable UnstableOutcomes unstable;
+
+        private long began;
         private long reached;
-        private long afterLastFound;
         private long usedBytes;
 
-        Walk(long from, long to, AbortedBatches aborted) {
+        /** The offset at which the walk ended within a batch; negative while it goes on. */
+        private long stoppedAt = -1;
+
+        /** When the first record had been examined, which may have loaded a schema. */
+        private @Nullable Long startNanos;
+
+        /** The outcome of the batch that is examined. */
+        private Supplier<Outcome> outcome = () -> Outcome.COMMITTED;
+
+        Walk(long floor, long from, long to, RecordScan.@Nullable Visitor visitor) {
             this.from = from;
             this.to = to;
-            this.aborted = aborted;
+            this.visitor = visitor;
+            this.began = floor;
             this.reached = from;
+            // Brokers name the aborted transactions only to read_committed readers, and still send their records.
+            Isolation isolation = from < stable ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
+            this.fetched = fetch(from, isolation, Math.min(WAIT_MS, client.timeoutMs() / 2), fetchBytes);
+            this.aborted = new AbortedBatches(fetched);
+            this.unstable = from < stable ? null : new UnstableOutcomes(WindowReader.this, fetched);
+        }
+
+        Window run() {
+            forEachBatch(fetched, this::visit);
+            if (reached == from && stoppedAt < 0) {
+                // Taking this for a gap would skip records.
+                throw ClientException.of(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "reading " + partition,
+                        StoreOutage.explain(client, directory, partition, from).orElse("no records came in time"));
+            }
+            int size = fetched.records() == null ? 0 : fetched.records().readableBytes();
+            long bytes = Math.max(usedBytes, size > RecordBrowser.MAX_BATCH_BYTES ? ClippedFrame.HEAD_BYTES : size);
+            return new Window(found.stream().map(Supplier::get).toList(), began, reached, usedBytes, bytes);
         }
 
         /** Examines a batch, and says whether to go on. */
-        boolean visit(RecordBatch batch) {
-            if (!aborted.hides(batch) && batch.baseOffset() < to) {
+        private boolean visit(RecordBatch batch) {
+            if (reached == from) {
+                began = Math.max(began, Math.min(from, batch.baseOffset()));
+            }
+            boolean isAborted = aborted.hides(batch);
+            boolean hidden = batch.isControl() || (isAborted && query.isolation() == Isolation.READ_COMMITTED);
+            if (!hidden && batch.baseOffset() < to) {
+                outcome = isAborted ? () -> Outcome.ABORTED : outcomeOf(batch);
                 examine(batch);
             }
-            reached = Math.min(to, isFull() ? afterLastFound : Math.max(reached, batch.nextOffset()));
-            return reached < to && !isFull() && usedBytes < fetchBytes;
+            reached = Math.min(to, stoppedAt >= 0 ? stoppedAt : Math.max(reached, batch.nextOffset()));
+            return reached < to && stoppedAt < 0 && usedBytes < fetchBytes;
+        }
+
+        /** Finding it may cost requests, so that waits until a record is returned. */
+        private Supplier<Outcome> outcomeOf(RecordBatch batch) {
+            UnstableOutcomes outcomes = unstable;
+            if (outcomes == null || !batch.isTransactional()) {
+                return () -> Outcome.COMMITTED;
+            }
+            long producerId = batch.producerId();
+            long offset = batch.baseOffset();
+            return () -> outcomes.of(producerId, offset);
         }
 
         private void examine(RecordBatch batch) {
@@ -162,14 +240,40 @@ record WindowReader(
         }
 
         private void examine(RecordCursor records) {
-            while (!isFull() && records.next() == RecordCursor.Step.RECORD && records.offset() < to) {
-                if (records.offset() >= from && matcher.matches(records)) {
-                    add(matcher.preview(records), records.offset() + 1);
+            while (stoppedAt < 0 && records.next() == RecordCursor.Step.RECORD && records.offset() < to) {
+                if (records.offset() >= began && ((matcher.matches(records) && !take(records)) || isOverdue())) {
+                    stoppedAt = records.offset() + 1;
                 }
             }
             if (records.problem() != null) {
                 throw ClientException.fatal("reading " + partition + ": a record is corrupt: " + records.problem());
             }
+        }
+
+        /** A costly filter must not hold the thread for a whole fetch. */
+        private boolean isOverdue() {
+            long now = System.nanoTime();
+            if (startNanos == null) {
+                startNanos = now;
+            }
+            return TimeUnit.NANOSECONDS.toMillis(now - startNanos) > query.maxMillis();
+        }
+
+        /** Says whether to go on. */
+        private boolean take(RecordCursor record) {
+            if (visitor == null) {
+                return add(matcher.preview(record, outcome));
+            }
+            return record.headerCount() > RecordMatcher.MAX_HEADERS
+                    ? visitor.skipped(record.offset(), record.offset() + 1)
+                    : visitor.record(
+                            new Record(
+                                    record.offset(),
+                                    record.timestamp(),
+                                    record.key(),
+                                    record.value(),
+                                    record.headers()),
+                            outcome.get());
         }
 
         private void skip(RecordBatch batch) {
@@ -179,29 +283,18 @@ record WindowReader(
                     batch.nextOffset(),
                     batch.maxTimestamp(),
                     batch.sizeInBytes());
-            add(() -> oversized, oversized.nextOffset());
+            if (!(visitor == null ? add(() -> oversized) : visitor.skipped(batch.baseOffset(), batch.nextOffset()))) {
+                stoppedAt = batch.nextOffset();
+            }
         }
 
-        private void add(Supplier<Found> one, long nextOffset) {
-            afterLastFound = nextOffset;
+        /** Says whether to go on. */
+        private boolean add(Supplier<Found> one) {
             if (found.size() == keep) {
                 found.removeFirst();
             }
             found.addLast(one);
-        }
-
-        private boolean isFull() {
-            return query.isForward() && found.size() == keep;
-        }
-
-        Window result(long fetchedBytes) {
-            if (reached == from) {
-                // Taking this for a gap would skip records.
-                throw ClientException.of(
-                        ErrorCode.REQUEST_TIMED_OUT, "reading " + partition, "no records came in time");
-            }
-            return new Window(
-                    found.stream().map(Supplier::get).toList(), reached, usedBytes, Math.max(usedBytes, fetchedBytes));
+            return !query.isForward() || found.size() < keep;
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds offsets in partitions, with one request to each leader. Failures are {@link ClientException}s. For one thread. */
@@ -77,14 +78,27 @@ public final class Offsets {
 
     public SortedMap<TopicPartition, Long> available(
             TopicDirectory directory, Collection<TopicPartition> partitions, long timestamp, Isolation isolation) {
+        return available(directory, partitions, timestamp, isolation, (partition, failure) -> {});
+    }
+
+    /** Also reports each partition that failed, which tells it from one without a record at that time. */
+    public SortedMap<TopicPartition, Long> available(
+            TopicDirectory directory,
+            Collection<TopicPartition> partitions,
+            long timestamp,
+            Isolation isolation,
+            BiConsumer<TopicPartition, ClientException> failed) {
         SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
         directory.byLeader(partitions).forEach((leader, led) -> {
             try {
-                collect(ask(leader, led, timestamp, isolation), offsets);
+                ListOffsetsResponse response = ask(leader, led, timestamp, isolation);
+                collect(response, offsets);
+                forEachFailure(response, failed);
             } catch (ClientException e) {
                 if (!e.retriable()) {
                     throw e;
                 }
+                led.forEach(partition -> failed.accept(partition, e));
             }
         });
         return offsets;
@@ -124,6 +138,20 @@ public final class Offsets {
                         "asking for offsets of " + topic.name() + "-" + partition.partitionIndex(),
                         null,
                         Operation.DESCRIBE.onTopic(topic.name()));
+            }
+        }
+    }
+
+    private static void forEachFailure(
+            ListOffsetsResponse response, BiConsumer<TopicPartition, ClientException> failed) {
+        for (ListOffsetsResponse.Topic topic : response.topics()) {
+            for (ListOffsetsResponse.Partition answer : topic.partitions()) {
+                TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
+                try {
+                    ClientException.check(answer.errorCode(), "asking for offsets of " + partition, null);
+                } catch (ClientException e) {
+                    failed.accept(partition, e);
+                }
             }
         }
     }

@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,7 @@ class RecordBrowserTest {
             .on(ApiKey.FETCH, FetchRequest.class, this::fetch);
     private final KafkaClient client = KafkaClient.connect(kafka.bootstrap(), 30_000);
     private volatile int leaderless = -1;
+    private volatile ErrorCode failure = ErrorCode.NOT_LEADER_OR_FOLLOWER;
     private long time;
 
     RecordBrowserTest() throws IOException {}
@@ -123,8 +126,38 @@ class RecordBrowserTest {
         leaderless = 1;
         Page page = read(FORWARD, "", AMPLE_BYTES, Map.of());
         assertThat(page.found()).extracting(Found::partition).containsExactly(0, 2);
-        assertThat(page.unavailable()).containsExactly(1);
+        assertThat(page.unavailable()).isEqualTo(Map.of(1, ""));
         assertThat(page.next()).isEqualTo(Map.of(0, 1L, 1, 0L, 2, 1L));
+    }
+
+    @Test
+    void aFailedReadNamesItsCause() {
+        append(1, builder -> builder.append(++time, "k", "v"));
+        leaderless = 1;
+        failure = ErrorCode.KAFKA_STORAGE_ERROR;
+        assertThat(read(FORWARD, "", AMPLE_BYTES, Map.of()).unavailable().get(1))
+                .startsWith("reading t-1: ");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSlowFilterEndsAPageWithinABatchAndMissesNothing(Direction direction) {
+        append(0, builder -> IntStream.range(0, 12).forEach(i -> builder.append(++time, "k", "v")));
+        RecordFilter slow = record -> {
+            KafkaClient.pause(20);
+            return true;
+        };
+        RecordQuery query =
+                new RecordQuery(direction, slow, Isolation.READ_UNCOMMITTED, 20, 100, AMPLE_BYTES, 30, Decoder.NONE);
+        Position from = direction == FORWARD ? new Position.Start() : new Position.End();
+        List<Page> pages = new ArrayList<>();
+        Map<Integer, Long> next = Map.of();
+        while (pages.size() < 100 && found(pages).size() < 12) {
+            pages.add(new RecordBrowser(client, "t", query).read(List.of(0), from, next));
+            next = pages.get(pages.size() - 1).next();
+        }
+        assertThat(pages).allMatch(page -> page.covered() < 12);
+        assertThat(found(pages)).extracting(Found::offset).hasSize(12).doesNotHaveDuplicates();
     }
 
     @Test
@@ -168,7 +201,24 @@ class RecordBrowserTest {
                 client,
                 "t",
                 new RecordQuery(
-                        direction, search, Isolation.READ_UNCOMMITTED, 20, 100, maxBytes, 60_000, Decoder.NONE));
+                        direction,
+                        filter(search),
+                        Isolation.READ_UNCOMMITTED,
+                        20,
+                        100,
+                        maxBytes,
+                        60_000,
+                        Decoder.NONE));
+    }
+
+    private static RecordFilter filter(String search) {
+        Predicate<ByteBuf> contains = bytes -> bytes != null && ByteBufUtil.indexOf(bytes(search), bytes) >= 0;
+        return search.isEmpty()
+                ? RecordFilter.ALL
+                : record -> contains.test(record.key())
+                        || contains.test(record.value())
+                        || record.headers().stream()
+                                .anyMatch(header -> header.key().contains(search) || contains.test(header.value()));
     }
 
     private static List<Found> found(List<Page> pages) {
@@ -221,7 +271,7 @@ class RecordBrowserTest {
                 records.writeBytes(batch.buffer().duplicate());
             }
         }
-        ErrorCode error = asked.partition() == leaderless ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
+        ErrorCode error = asked.partition() == leaderless ? failure : ErrorCode.NONE;
         return FetchResponse.builder()
                 .responses(List.of(FetchResponse.Topic.builder()
                         .topicId(FakeKafka.TOPIC_ID)

@@ -2,15 +2,20 @@ package io.flotilla.console.records;
 
 import io.flotilla.client.records.RecordBrowser.Page;
 import io.flotilla.console.web.Formats;
+import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Visit;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A page of records, with the links that lead on from it.
  *
  * @param forward whether it lists the oldest first
+ * @param search whether a filter chose the records
+ * @param busy whether other searches left this one no time to read
  * @param partitions those that were read, in order
  * @param leftOut how many more were asked for than a page reads
  * @param undecoded why some records that name a schema stayed bytes; null if none did
@@ -18,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public record Listing(
         Page page,
         boolean forward,
+        boolean search,
+        boolean busy,
         Rendering rendering,
         List<Integer> partitions,
         int leftOut,
@@ -28,7 +35,7 @@ public record Listing(
     }
 
     /** Says how far the page got. */
-    public String summary(boolean search) {
+    public String summary() {
         String order = forward ? "oldest first" : "newest first";
         if (!search) {
             return page.found().isEmpty()
@@ -62,7 +69,38 @@ public record Listing(
 
     /** Returns the URL with which a live tail asks for what is newer than this page. */
     public String poll(Visit visit) {
-        return visit.link("seen", Cursor.format(page.began()));
+        return visit.link("seen", busy ? visit.text("seen") : Cursor.format(page.began()));
+    }
+
+    /** Returns the partitions for which no leader answered. */
+    public List<Integer> leaderless() {
+        return page.unavailable().entrySet().stream()
+                .filter(partition -> partition.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns why other partitions could not be read, a sentence for each. */
+    public List<String> causes() {
+        return page.unavailable().values().stream()
+                .filter(cause -> !cause.isEmpty())
+                .map(Formats::sentence)
+                .toList();
+    }
+
+    /** Returns the URL of the first step of a download, which covers all pages. */
+    public String download(Visit visit, String format) {
+        return visit.path() + "/download"
+                + visit.link("as", format, "after", "", "before", "", "tail", "", "seen", "")
+                        .substring(visit.path().length());
+    }
+
+    /** Returns the part of a query that carries the choice of number types to another page; it starts with an ampersand. */
+    public static String numberTypes(Visit visit) {
+        return Stream.of("keys", "values")
+                .filter(name -> !visit.text(name).isEmpty())
+                .map(name -> "&" + name + "=" + Links.encode(visit.text(name)))
+                .collect(Collectors.joining());
     }
 
     /** Returns the URL of the partitions that follow those of this page. */

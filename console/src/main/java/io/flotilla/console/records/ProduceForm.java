@@ -22,21 +22,18 @@ final class ProduceForm {
     private ProduceForm() {}
 
     static void addTo(Router router) {
-        router.get("/topics/{topic}/records/new", visit -> visit.page("records/produce", partitionCount(visit)));
-        router.post("/topics/{topic}/records", ProduceForm::produce);
+        router.get(
+                "/topics/{topic}/records/new",
+                visit -> visit.page("records/produce", partitionCount(visit, visit.text("topic"))));
+        router.post("/topics/{topic}/records", visit -> produce(visit, visit.text("topic"), record(visit)));
     }
 
     /** Fails for a topic that does not exist, which a producer would create. */
-    private static int partitionCount(Visit visit) {
-        return new Topics(visit.client())
-                .describe(visit.text("topic"))
-                .partitions()
-                .size();
+    static int partitionCount(Visit visit, String topic) {
+        return new Topics(visit.client()).describe(topic).partitions().size();
     }
 
-    private static Response produce(Visit visit) {
-        String topic = visit.text("topic");
-        NewRecord record = record(visit);
+    static Response produce(Visit visit, String topic, NewRecord record) {
         try (Producer producer = new Producer(visit.client(), topic, ACKS_ALL, Compression.NONE)) {
             producer.add(record);
             producer.flush();
@@ -45,7 +42,7 @@ final class ProduceForm {
     }
 
     private static NewRecord record(Visit visit) {
-        OptionalLong partition = visit.number("partition", 0, partitionCount(visit) - 1);
+        OptionalLong partition = visit.number("partition", 0, partitionCount(visit, visit.text("topic")) - 1);
         String key = visit.text("key");
         // Browsers send each line break of a text area as CR LF.
         String value = visit.text("value").replace("\r\n", "\n");

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** How a page writes the bytes of a record. Each way falls back to the next where it does not apply. */
@@ -28,6 +29,7 @@ public enum Rendering {
     HEX;
 
     private static final int HEX_LINE_BYTES = 16;
+    private static final int LINE_CHARS = 160;
 
     /** Indentation grows with depth, so deep nesting could multiply a value's size. */
     private static final int MAX_JSON_GROWTH = 8;
@@ -52,6 +54,24 @@ public enum Rendering {
         }
         return text(bytes).orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes.head()))
                 + (bytes.isWhole() ? "" : "…");
+    }
+
+    /** Writes the start of a key or value for a row of the table. */
+    public String line(Excerpt bytes) {
+        String text = inline(bytes);
+        return text.codePointCount(0, text.length()) <= LINE_CHARS
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, LINE_CHARS)) + "…";
+    }
+
+    /** Says which whole number some bytes would be, if they are no text and have the size of one; otherwise empty. */
+    public static String asNumber(Excerpt bytes) {
+        return Stream.of(NumberType.INT16, NumberType.INT32, NumberType.INT64)
+                .filter(type ->
+                        bytes.isWhole() && bytes.size() == type.bytes() && !bytes.isDecoded() && TEXT.isHex(bytes))
+                .map(type -> type.read(ByteBuffer.wrap(bytes.head())) + " as " + type.label())
+                .findFirst()
+                .orElse("");
     }
 
     /** Writes a value on as many lines as it needs. */

@@ -94,7 +94,7 @@ public final class Site implements Function<Request, Response> {
 
     private static Response refuse(Visit visit, Refusal refusal) {
         return visit.isFromScript()
-                ? Response.text(refusal.status(), refusal.text())
+                ? Response.text(refusal.status(), VisibleText.of(refusal.text()))
                 : visit.page(refusal.status(), "failure", refusal);
     }
 }

@@ -58,7 +58,7 @@ public final class Visit implements AutoCloseable {
     }
 
     /** Whether console.js sent the request, and so shows a failure in place. */
-    boolean isFromScript() {
+    public boolean isFromScript() {
         return !request.header("x-console").isEmpty();
     }
 
@@ -145,7 +145,7 @@ public final class Visit implements AutoCloseable {
 
     /** Refuses a destructive action unless the user has typed this name into the template {@code ui/confirm}. */
     public void requireConfirmation(String name) {
-        if (!text("confirm").equals(name)) {
+        if (!text("confirm").equals(name) && !text("confirm").equals(VisibleText.of(name))) {
             throw Refusal.badInput("Nothing was changed. To confirm, type the name exactly: " + name);
         }
     }
@@ -172,7 +172,7 @@ public final class Visit implements AutoCloseable {
 
     Response page(int status, String template, Object model) {
         StringOutput html = new StringOutput();
-        TEMPLATES.render(template + ".jte", Map.of("visit", this, "model", model), html);
+        TEMPLATES.render(template + ".jte", Map.of("visit", this, "model", model), new VisibleText.Output(html));
         return Response.of(status, "text/html; charset=utf-8", html.toString().getBytes(StandardCharsets.UTF_8));
     }
 

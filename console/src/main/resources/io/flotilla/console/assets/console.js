@@ -23,8 +23,8 @@ document.addEventListener("keydown", event => {
   }
 });
 
-/** Returns the response's text, or null if the console sends the browser elsewhere. Throws an error whose message is for the user. */
-export async function request(url, options = {}) {
+/** Returns the response, or null if the console sends the browser elsewhere. Throws an error whose message is for the user. */
+export async function send(url, options = {}) {
   let response;
   try {
     response = await fetch(url, {...options, headers: {"X-Console": "1"}, signal: AbortSignal.timeout(60_000)});
@@ -35,11 +35,15 @@ export async function request(url, options = {}) {
     location.assign(response.headers.get("X-Location"));
     return null;
   }
-  const text = await response.text();
   if (!response.ok) {
-    throw new Error(response.status === 413 ? "The form is larger than the console accepts (256 KiB)." : text);
+    throw new Error(response.status === 413 ? "The form is larger than the console accepts (256 KiB)." : await response.text());
   }
-  return text;
+  return response;
+}
+
+/** Like send, but returns the response's text. */
+export async function request(url, options = {}) {
+  return (await send(url, options))?.text() ?? null;
 }
 
 const parse = html => new DOMParser().parseFromString(html, "text/html");

@@ -1,6 +1,6 @@
 // The live tail: asks every second for records that are newer than those shown, and puts them on top.
 
-import {request} from "./console.js";
+import {load, showTimes} from "./records.js";
 
 const INTERVAL_MS = 1000;
 const MAX_SHOWN = 200;
@@ -11,11 +11,9 @@ const pause = document.getElementById("pause");
 pause.hidden = !list;
 
 async function poll() {
-  const html = await request(list.dataset.poll);
-  if (!html) return;
-  const page = new DOMParser().parseFromString(html, "text/html");
+  const page = await load(list.dataset.poll);
+  if (!page) return;
   const fresh = page.getElementById("records");
-  if (!fresh) throw new Error(page.getElementById("problem").textContent);
   list.dataset.poll = fresh.dataset.poll;
   document.getElementById("gaps").replaceWith(page.getElementById("gaps"));
   const arrived = [...fresh.children];
@@ -23,6 +21,29 @@ async function poll() {
   arrived.forEach(record => record.classList.add("fresh"));
   list.prepend(...arrived);
   [...list.children].slice(MAX_SHOWN).forEach(record => record.remove());
+  await refreshOutcomes();
+  showTimes();
+}
+
+let turn = 0;
+
+/** A record often arrives before its transaction ends. Each turn reads those of one partition again, from the oldest. */
+async function refreshOutcomes() {
+  const undecided = [...list.querySelectorAll("[data-outcome=OPEN], [data-outcome=UNKNOWN]")];
+  const oldest = [...new Map(undecided.map(row => row.id.slice(1).split("-")))];
+  if (oldest.length === 0) return;
+  const [partition, at] = oldest[turn++ % oldest.length];
+  const address = new URL(location);
+  address.searchParams.delete("tail");
+  Object.entries({partition, at, from: "offset"}).forEach(([name, value]) => address.searchParams.set(name, value));
+  const page = await load(address);
+  for (const row of undecided) {
+    const fresh = page?.getElementById(row.id);
+    if (fresh && fresh.dataset.outcome !== row.dataset.outcome) {
+      fresh.querySelector("details").open = row.querySelector("details").open;
+      row.replaceWith(fresh);
+    }
+  }
 }
 
 let tookMs = 0;

@@ -105,6 +105,7 @@ class ConsoleBrowserTest {
         browser.type("q", "anchor");
         browser.submit("Show");
         assertThat(browser.text()).contains("1 match in 71 offsets", "order-1");
+        browser.find("#records summary").click();
         browser.click("Partition " + partition.partition() + " · offset 0");
         browser.awaitText("\"item\": \"anchor\"");
 
@@ -158,6 +159,7 @@ class ConsoleBrowserTest {
             browser.open(console + "/transactions");
             assertShownAsText("txn");
             browser.open(console + "/topics/markup/records");
+            browser.find("#records summary").click();
             assertShownAsText("key", "value", "name", "header");
             browser.open(console + "/groups?type=consumer");
             assertShownAsText("group");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.TakesScreenshot;
+import org.openqa.selenium.WebElement;
 
 /** Registers, changes and uses a schema in Chromium. Screenshots go to {@code target}, beside the broker's log. */
 @Tag("full")
@@ -63,6 +64,7 @@ class SchemaBrowserTest {
             screenshot(browser, "difference");
 
             browser.open(console + "/topics/orders/records");
+            browser.driver().findElements(By.cssSelector("#records summary")).forEach(WebElement::click);
             assertThat(browser.text()).contains("\"quantity\":4711", "Not decoded");
             screenshot(browser, "records");
             browser.click("orders-value, version 1");
