@@ -13,6 +13,7 @@ import io.flotilla.cli.group.GroupCommand;
 import io.flotilla.cli.local.LocalClusterException;
 import io.flotilla.cli.mirror.MirrorCommand;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Environment;
 import io.flotilla.cli.options.PartitionName;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.output.Output;
@@ -21,6 +22,7 @@ import io.flotilla.cli.output.TerminalWriter;
 import io.flotilla.cli.output.Version;
 import io.flotilla.cli.partition.LogCommand;
 import io.flotilla.cli.partition.PartitionCommand;
+import io.flotilla.cli.profile.ProfileCommand;
 import io.flotilla.cli.records.ConsumeCommand;
 import io.flotilla.cli.records.ProduceCommand;
 import io.flotilla.cli.schema.SchemaCommand;
@@ -42,6 +44,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -78,24 +81,37 @@ import picocli.CommandLine.Spec;
             ApplyCommand.class,
             ExportCommand.class,
             LogCommand.class,
+            ProfileCommand.class,
             CompletionCommand.class,
             DebugCommand.class,
             VersionCommand.class,
             WarmUpCommand.class,
             CommandLine.HelpCommand.class
         })
-public final class Flotilla implements Runnable {
+public final class Flotilla implements Runnable, Environment {
+    private final Map<String, String> variables;
+
     @Spec
     private CommandSpec spec;
+
+    private Flotilla(Map<String, String> variables) {
+        this.variables = variables;
+    }
+
+    @Override
+    public String variable(String name) {
+        return variables.getOrDefault(name, "");
+    }
 
     public static void main(String[] args) {
         // System.out encodes by the locale and swallows errors; bytes and UTF-8 do neither.
         OutputStream out = new FileOutputStream(FileDescriptor.out);
         OutputStream err = new FileOutputStream(FileDescriptor.err);
-        System.exit(run(System.in, out, err, Terminal.shows("stdout"), Terminal.shows("stderr"), args));
+        System.exit(
+                run(System.getenv(), System.in, out, err, Terminal.shows("stdout"), Terminal.shows("stderr"), args));
     }
 
-    /** Runs one command and returns its exit code; the way in for tests too. */
+    /** Runs one command and returns its exit code; the way in for tests too. It sees no profiles, and no variables that choose a cluster. */
     public static int run(InputStream in, OutputStream out, OutputStream err, String... args) {
         return run(in, out, err, false, false, args);
     }
@@ -108,8 +124,19 @@ public final class Flotilla implements Runnable {
             boolean outIsTerminal,
             boolean errIsTerminal,
             String... args) {
+        return run(Map.of(), in, out, err, outIsTerminal, errIsTerminal, args);
+    }
+
+    static int run(
+            Map<String, String> variables,
+            InputStream in,
+            OutputStream out,
+            OutputStream err,
+            boolean outIsTerminal,
+            boolean errIsTerminal,
+            String... args) {
         Output output = new Output(out);
-        CommandLine command = commandLine(in, output, err);
+        CommandLine command = commandLine(variables, in, output, err);
         command.setExecutionStrategy(parsed -> {
             // Help has colours, and no text of users.
             Integer helped = CommandLine.executeHelpRequest(parsed);
@@ -131,12 +158,12 @@ public final class Flotilla implements Runnable {
     /** Returns the tree of all commands on the class path, for documenting them. It has no input and discards its output. */
     public static CommandLine commandTree() {
         OutputStream nowhere = OutputStream.nullOutputStream();
-        return commandLine(InputStream.nullInputStream(), new Output(nowhere), nowhere);
+        return commandLine(Map.of(), InputStream.nullInputStream(), new Output(nowhere), nowhere);
     }
 
     /** Builds the tree of all commands. */
-    static CommandLine commandLine(InputStream in, Output output, OutputStream err) {
-        CommandLine command = new CommandLine(new Flotilla(), new Commands(in, output))
+    static CommandLine commandLine(Map<String, String> variables, InputStream in, Output output, OutputStream err) {
+        CommandLine command = new CommandLine(new Flotilla(variables), new Commands(in, output))
                 .setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
                 .registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)

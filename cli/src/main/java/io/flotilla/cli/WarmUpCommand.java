@@ -89,8 +89,7 @@ final class WarmUpCommand implements Callable<Integer> {
                         "consume " + TOPIC + " --group " + TOPIC + " --from-beginning --max-messages " + RECORDS,
                         "topic describe " + TOPIC,
                         "group list")
-                // The empty value overrides FLOTILLA_COMMAND_CONFIG, which is for another cluster.
-                .map(command -> command + " --command-config= --bootstrap-server " + address)
+                .map(command -> command + " --bootstrap-server " + address)
                 .toList();
     }
 

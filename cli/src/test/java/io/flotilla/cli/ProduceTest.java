@@ -90,7 +90,8 @@ class ProduceTest extends CommandFixture {
                     .isEqualTo(1);
             assertThat(err())
                     .isEqualTo(
-                            "flotilla: line 2 has no key separator ':'\nflotilla: 1 of the 2 lines read so far were written\n");
+                            "flotilla: line 2 has no key separator ':'\nflotilla: 1 of the 2 lines read so far were written\n"
+                                    + "flotilla: not written: lines 2 to the end\n");
         }
     }
 

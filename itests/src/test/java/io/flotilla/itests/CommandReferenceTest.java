@@ -25,7 +25,8 @@ import picocli.CommandLine.Model.OptionSpec;
 class CommandReferenceTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
     private static final Path EXAMPLES = Path.of("../cli/src/main/resources/io/flotilla/cli/examples.txt");
-    private static final List<String> CLUSTER_OPTIONS = List.of("--bootstrap-server", "--command-config");
+    private static final List<String> CLUSTER_OPTIONS =
+            List.of("--bootstrap-server", "--command-config", "--profile", "--dir");
     private static final Pattern INVOCATION = Pattern.compile("flotilla ([^|)<>]+)");
     private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
     private static final String INTRODUCTION = """
@@ -136,15 +137,16 @@ class CommandReferenceTest {
 
     private static String section(CommandSpec command) {
         String name = command.qualifiedName();
+        boolean isRemote = command.findOption("--profile") != null;
         StringBuilder text = new StringBuilder("\n" + "#".repeat(name.split(" ", -1).length) + " " + name + "\n\n");
-        text.append(command.findOption("--bootstrap") == null ? "" : "*Remote.* ")
+        text.append(isRemote ? "*Remote.* " : "")
                 .append(prose(command.usageMessage().description()))
                 .append('\n');
         if (isGroup(command)) {
             return text.toString();
         }
         Stream<OptionSpec> options = command.options().stream()
-                .filter(option -> !option.usageHelp() && !CLUSTER_OPTIONS.contains(option.longestName()));
+                .filter(option -> !option.usageHelp() && !(isRemote && CLUSTER_OPTIONS.contains(option.longestName())));
         List<ArgSpec> arguments = Stream.<ArgSpec>concat(command.positionalParameters().stream(), options)
                 .filter(argument -> !argument.hidden())
                 .toList();

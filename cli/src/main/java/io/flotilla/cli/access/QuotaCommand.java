@@ -2,6 +2,7 @@ package io.flotilla.cli.access;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.admin.Quotas;
@@ -119,15 +120,26 @@ public final class QuotaCommand implements Runnable {
                             paramLabel = "QUOTA=VALUE",
                             arity = "1..*",
                             description = "producer_byte_rate, consumer_byte_rate, request_percentage,"
-                                    + " controller_mutation_rate or connection_creation_rate. Rates are per second.")
-                    Map<String, Double> quotas) {
+                                    + " controller_mutation_rate or connection_creation_rate. Rates are per second;"
+                                    + " byte rates may have units, such as 10MiB.")
+                    Map<String, String> quotas) {
         List<Entity> parts = entity.required();
-        List<Op> changes = quotas.entrySet().stream()
-                .map(quota -> new Op(quota.getKey(), quota.getValue(), false))
+        List<Op> changes = Usage.of(spec, "create").plain(quotas).entrySet().stream()
+                .map(quota -> new Op(quota.getKey(), number(quota), false))
                 .toList();
         try (KafkaClient client = cluster.connect()) {
             new Quotas(client).alter(parts, changes);
             spec.commandLine().getOut().println("Set " + String.join(", ", quotas.keySet()) + " for " + text(parts));
+        }
+    }
+
+    private double number(Map.Entry<String, String> quota) {
+        try {
+            return Double.parseDouble(quota.getValue());
+        } catch (NumberFormatException e) {
+            throw new ParameterException(
+                    Usage.of(spec, "create").command().commandLine(),
+                    quota.getKey() + ": '" + quota.getValue() + "' is not a number");
         }
     }
 

@@ -2,9 +2,7 @@ package io.flotilla.cli.cluster;
 
 import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
-import io.flotilla.cli.options.BootstrapOption;
-import io.flotilla.cli.options.CommandException;
-import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
@@ -38,7 +36,6 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND")
 public final class ClusterCommand implements Runnable {
     private static final long STOP_TIMEOUT_MS = 30_000;
-    private static final long REQUEST_TIMEOUT_MS = 15_000;
     private static final String READY = "ready";
 
     @Spec
@@ -132,19 +129,9 @@ public final class ClusterCommand implements Runnable {
     }
 
     /** Connects to the cluster in {@code --dir} if that was given, and otherwise as any command does. */
-    KafkaClient connect(BootstrapOption option, CommandSpec command) {
-        if (dir == null) {
-            return option.connect();
-        }
-        Usage usage = new Usage(command);
-        usage.require(
-                usage.given("--bootstrap", "--command-config") == 0,
-                "--dir goes with neither --bootstrap nor --command-config.");
-        LocalCluster cluster = LocalCluster.open(dir);
-        if (cluster.brokers().isEmpty()) {
-            throw new CommandException("there is no cluster in " + cluster.dir());
-        }
-        return LocalMembers.connect(cluster, REQUEST_TIMEOUT_MS);
+    KafkaClient connect(ConnectionOptions options) {
+        options.setDir(dir);
+        return options.connect();
     }
 
     /** The option as the user gave it, with a leading blank; empty if not given. */

@@ -1,7 +1,7 @@
 package io.flotilla.cli.cluster;
 
 import io.flotilla.broker.config.BrokerSettings;
-import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
@@ -50,7 +50,7 @@ final class ClusterConfigCommand implements Runnable {
             description =
                     "Show a broker's effective properties and where they come from. Without names: those that are set.")
     void get(
-            @Mixin BootstrapOption cluster,
+            @Mixin ConnectionOptions cluster,
             @Parameters(arity = "0..*", paramLabel = "NAME", description = "The properties.") @Nullable
                     List<String> names,
             @Option(
@@ -62,7 +62,7 @@ final class ClusterConfigCommand implements Runnable {
             @Option(names = "--all", description = "Show defaults too.") boolean all,
             @Option(names = "--json", description = Json.HELP) boolean json) {
         List<Setting> settings;
-        try (KafkaClient client = parent.connect(cluster, subcommand("get"))) {
+        try (KafkaClient client = parent.connect(cluster)) {
             BrokerConfigs configs = new BrokerConfigs(client);
             settings = configs.describe(broker == null ? configs.brokers().get(0) : broker);
         }
@@ -111,22 +111,26 @@ final class ClusterConfigCommand implements Runnable {
             name = "set",
             description = "Change properties on all brokers, without a restart. All of them change, or none.")
     void set(
-            @Mixin BootstrapOption cluster,
-            @Parameters(arity = "1..*", paramLabel = "NAME=VALUE", description = "The new values.")
+            @Mixin ConnectionOptions cluster,
+            @Parameters(
+                            arity = "1..*",
+                            paramLabel = "NAME=VALUE",
+                            description = "The new values; durations and sizes may have units, such as 7d or 1GiB.")
                     Map<String, String> values,
             @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker) {
-        try (KafkaClient client = parent.connect(cluster, subcommand("set"))) {
-            new BrokerConfigs(client).alter(broker, new Configs.Change(values, List.of()));
+        Map<String, String> plain = Usage.of(spec, "set").plain(values);
+        try (KafkaClient client = parent.connect(cluster)) {
+            new BrokerConfigs(client).alter(broker, new Configs.Change(plain, List.of()));
         }
         out().println("Set " + String.join(", ", values.keySet()) + " for " + scope(broker));
     }
 
     @Command(name = "unset", description = "Undo `set`: the properties file or the default applies again.")
     void unset(
-            @Mixin BootstrapOption cluster,
+            @Mixin ConnectionOptions cluster,
             @Parameters(arity = "1..*", paramLabel = "NAME", description = "The properties.") List<String> names,
             @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker) {
-        try (KafkaClient client = parent.connect(cluster, subcommand("unset"))) {
+        try (KafkaClient client = parent.connect(cluster)) {
             new BrokerConfigs(client).alter(broker, new Configs.Change(Map.of(), names));
         }
         out().println("Unset " + String.join(", ", names) + " for " + scope(broker));

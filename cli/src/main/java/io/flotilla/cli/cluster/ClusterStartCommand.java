@@ -217,7 +217,7 @@ final class ClusterStartCommand implements Callable<Integer> {
             }
             settings.put(parts[0].strip(), parts[1].strip());
         }
-        return settings;
+        return new Usage(spec).plain(settings);
     }
 
     /** Ready brokers know themselves; a cluster is up when they know each other. */

@@ -1,6 +1,6 @@
 package io.flotilla.cli.cluster;
 
-import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
@@ -52,7 +52,7 @@ final class HealthCommand implements Callable<Integer> {
     private ClusterCommand parent;
 
     @Mixin
-    private BootstrapOption cluster;
+    private ConnectionOptions cluster;
 
     @Option(
             names = "--can-stop",
@@ -66,7 +66,7 @@ final class HealthCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ClusterState state;
-        try (KafkaClient client = parent.connect(cluster, spec)) {
+        try (KafkaClient client = parent.connect(cluster)) {
             state = ClusterInspector.inspect(client);
         }
         if (canStop != null) {

@@ -1,6 +1,6 @@
 package io.flotilla.cli.cluster;
 
-import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
@@ -37,7 +37,7 @@ final class RebalanceCommand implements Callable<Integer> {
     private ClusterCommand parent;
 
     @Mixin
-    private BootstrapOption cluster;
+    private ConnectionOptions cluster;
 
     @Option(names = "--dry-run", description = "List the moves, and start none.")
     private boolean dryRun;
@@ -54,7 +54,7 @@ final class RebalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         new Usage(spec).require(!wait || !(dryRun || json), "--wait goes with neither --dry-run nor --json.");
-        try (KafkaClient client = parent.connect(cluster, spec)) {
+        try (KafkaClient client = parent.connect(cluster)) {
             Balancing balancing = new Balancing(client);
             RebalanceResponse plan = balancing.rebalance(dryRun, unpin);
             if (json) {

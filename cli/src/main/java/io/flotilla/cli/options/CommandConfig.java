@@ -2,6 +2,7 @@ package io.flotilla.cli.options;
 
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.config.read.JaasEntry;
+import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.Secret;
 import io.flotilla.cli.local.Credentials;
 import io.flotilla.cli.tls.ClientKeys;
@@ -11,12 +12,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,18 +32,28 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class CommandConfig {
-    private static final String BOOTSTRAP = "bootstrap.servers";
+    public static final String BOOTSTRAP = "bootstrap.servers";
+    public static final String REGISTRY = "schema.registry.url";
+
     private static final String PROTOCOL = "security.protocol";
     private static final String HOST_CHECK = "ssl.endpoint.identification.algorithm";
     private static final List<String> LOGIN_PROPERTIES = List.of("sasl.mechanism", "sasl.jaas.config");
     private static final List<String> PROTOCOLS = List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
 
+    private static final int MAX_TYPOS = 2;
+
     private final Path file;
+    private final boolean isProfile;
     private final Map<String, String> properties = new TreeMap<>();
 
     /** Reads the file as Kafka's tools do: in ISO 8859-1, and without spaces around values. */
     public CommandConfig(Path file) {
+        this(file, false);
+    }
+
+    CommandConfig(Path file, boolean isProfile) {
         this.file = file;
+        this.isProfile = isProfile;
         Properties loaded = new Properties();
         try (InputStream in = Files.newInputStream(file)) {
             loaded.load(in);
@@ -49,6 +64,37 @@ public final class CommandConfig {
         }
         loaded.stringPropertyNames()
                 .forEach(name -> properties.put(name, loaded.getProperty(name).strip()));
+    }
+
+    /** All properties, secrets included. */
+    public Map<String, String> properties() {
+        return Collections.unmodifiableMap(properties);
+    }
+
+    boolean isProfile() {
+        return isProfile;
+    }
+
+    /** Returns a hint for each name that is nearly one that commands read. A file may hold any other property of a client. */
+    public static List<String> misspellings(Set<String> names) {
+        Set<String> known = new TreeSet<>(ClientKeys.PROPERTIES);
+        known.addAll(List.of(Registries.SOURCE, Registries.USER_INFO, Registries.TOKEN));
+        List.copyOf(known).forEach(name -> known.add(Registries.PREFIX + name));
+        known.addAll(LOGIN_PROPERTIES);
+        known.addAll(List.of(BOOTSTRAP, PROTOCOL, REGISTRY));
+        List<String> hints = new ArrayList<>();
+        for (String name : names) {
+            String typed = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
+            String nearest = known.contains(name) ? null : NearestName.of(typed, known);
+            if (nearest != null && !names.contains(nearest) && NearestName.distance(typed, nearest) <= MAX_TYPOS) {
+                hints.add(name + " has no effect; did you mean " + nearest + "?");
+            }
+        }
+        return hints;
+    }
+
+    void warnOfMisspellings(Consumer<String> warnings) {
+        misspellings(properties.keySet()).forEach(hint -> warnings.accept(file + ": " + hint));
     }
 
     @Nullable
@@ -62,6 +108,7 @@ public final class CommandConfig {
      * @param warnings takes a sentence about the {@code ssl.*} and {@code sasl.*} settings without effect, and about each skipped key
      */
     public ClientSecurity security(Consumer<String> warnings) {
+        warnOfMisspellings(warnings);
         String protocol = protocol();
         Consumer<String> named = warning -> warnings.accept(file + ": " + warning);
         List<String> ignored = properties.keySet().stream()

@@ -28,7 +28,9 @@ import picocli.CommandLine.ParameterException;
  */
 @NullMarked
 public final class Registries {
-    static final String URL = "schema.registry.url";
+    static final String URL = CommandConfig.REGISTRY;
+    static final String USER_INFO = "basic.auth.user.info";
+    static final String TOKEN = "bearer.auth.token";
     static final String SOURCE = "basic.auth.credentials.source";
     static final String INHERIT = "SASL_INHERIT";
     static final String PREFIX = "schema.registry.";
@@ -46,13 +48,16 @@ public final class Registries {
     }
 
     RegistryClient connect(@Nullable String option, BootstrapOption cluster) {
+        if (config != null) {
+            config.warnOfMisspellings(warnings);
+        }
         if (option != null) {
             return named("--registry", option);
         }
-        if (!property(URL).isEmpty()) {
+        String variable = cluster.isLocal() ? "" : Environment.of(spec).variable("FLOTILLA_REGISTRY");
+        if (!property(URL).isEmpty() && (variable.isEmpty() || !isProfile())) {
             return named(URL, property(URL));
         }
-        String variable = System.getenv().getOrDefault("FLOTILLA_REGISTRY", "");
         return variable.isEmpty() ? own(cluster) : named("FLOTILLA_REGISTRY", variable);
     }
 
@@ -61,7 +66,7 @@ public final class Registries {
         RegistryUrls urls = parse(origin, text);
         boolean fileHasUrl = !property(URL).isEmpty();
         RegistryUrls ofFile = fileHasUrl ? parse(URL, property(URL)) : urls;
-        if (!ofFile.bases().containsAll(urls.bases())) {
+        if (fileHasUrl ? !ofFile.bases().containsAll(urls.bases()) : isProfile()) {
             return client(urls.bases(), null, urls.authorization());
         }
         ClientSecurity kafka =
@@ -110,6 +115,11 @@ public final class Registries {
         }
     }
 
+    /** A profile's credentials go only to a registry that it names, or to its cluster's own. */
+    private boolean isProfile() {
+        return config != null && config.isProfile();
+    }
+
     private ClientSecurity security() {
         return config == null ? ClientSecurity.PLAINTEXT : config.security(warnings);
     }
@@ -120,8 +130,8 @@ public final class Registries {
     }
 
     private @Nullable String registryLogin() {
-        String token = setting("bearer.auth.token");
-        String userInfo = setting("basic.auth.user.info");
+        String token = setting(TOKEN);
+        String userInfo = setting(USER_INFO);
         try {
             return !token.isEmpty()
                     ? RegistryUrls.bearer(token)

@@ -19,7 +19,7 @@ public final class RegistryOptions {
             paramLabel = "URL",
             description = {
                 "The schema registry.",
-                "(default: schema.registry.url of --command-config, else the environment's FLOTILLA_REGISTRY, else the cluster's own)"
+                "(default: schema.registry.url of --command-config, else the environment's FLOTILLA_REGISTRY, else the profile's, else the cluster's own)"
             })
     private @Nullable String url;
 

@@ -8,15 +8,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that change the settings of a topic or a group. */
 @NullMarked
 public final class SettingOptions {
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
     @Option(
             names = {"-c", "--config"},
             paramLabel = "NAME=VALUE",
-            description = "Set this; may be repeated.")
+            description = "Set this; may be repeated. Durations and sizes may have units, such as 7d or 1GiB.")
     private Map<String, String> set = new LinkedHashMap<>();
 
     @Option(names = "--delete-config", paramLabel = "NAME", description = "Reset this to its default; may be repeated.")
@@ -30,12 +36,12 @@ public final class SettingOptions {
     }
 
     public Configs.Change change() {
-        return new Configs.Change(set, reset);
+        return new Configs.Change(new Usage(spec).plain(set), reset);
     }
 
     /** Reports the change once it is made. */
     public void print(PrintWriter out) {
-        set.forEach((name, value) -> out.println("Set " + name + "=" + value));
+        change().set().forEach((name, value) -> out.println("Set " + name + "=" + value));
         reset.forEach(name -> out.println("Reset " + name + " to its default"));
     }
 }

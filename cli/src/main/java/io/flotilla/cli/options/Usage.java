@@ -1,5 +1,7 @@
 package io.flotilla.cli.options;
 
+import io.flotilla.client.SettingUnits;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,15 @@ public record Usage(CommandSpec command) {
     /** Requires an option, if it was given, to be 1 to {@code max}. */
     public void requirePositive(String option, @Nullable Integer value, int max) {
         require(value == null || (value >= 1 && value <= max), option + " must be 1 to " + max + ", but was " + value);
+    }
+
+    /** Returns settings without their units, as {@link SettingUnits} reads them. */
+    public Map<String, String> plain(Map<String, String> settings) {
+        try {
+            return SettingUnits.plain(settings);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), e.getMessage());
+        }
     }
 
     /** How many of these options were given. */

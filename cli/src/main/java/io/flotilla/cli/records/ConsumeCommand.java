@@ -4,6 +4,7 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.TimeArgument;
+import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.PatientOutput;
 import io.flotilla.cli.output.TerminalWriter;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code flotilla consume}. */
@@ -65,8 +65,8 @@ public final class ConsumeCommand implements Runnable {
     @Mixin
     private RegistryOptions registry;
 
-    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics' names.")
-    private List<String> topics;
+    @Mixin
+    private TopicSelection selection;
 
     @Option(
             names = "--from-beginning",
@@ -135,6 +135,12 @@ public final class ConsumeCommand implements Runnable {
     private boolean json;
 
     @Option(
+            names = "--header-map",
+            description =
+                    "With --json, add the field headerMap: the headers as an object of texts. Of equal names the last wins.")
+    private boolean headerMap;
+
+    @Option(
             names = "--decode",
             description =
                     "Print keys and values that name a schema as JSON. What fails is printed as hex, with a warning.")
@@ -146,6 +152,7 @@ public final class ConsumeCommand implements Runnable {
             description = "With --decode, the registry's context that has the schemas.")
     private String context = ".";
 
+    private List<String> topics;
     private RecordFormat.Part format;
     private boolean reachedEnd;
     private OutputStream out;
@@ -166,6 +173,7 @@ public final class ConsumeCommand implements Runnable {
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         lastPrinted = System.nanoTime();
         try (KafkaClient client = cluster.connect(this::waitOn)) {
+            topics = selection.resolve(client);
             if (group != null) {
                 readInGroup(new GroupMember(client, group, topics, isolation, start(), this::warn));
             } else if (share != null) {
@@ -227,13 +235,13 @@ public final class ConsumeCommand implements Runnable {
                 !untilEnd || !(start() instanceof Position.End),
                 "--until-end needs --from-beginning, --from-time, --last or --offset");
         usage.require(decode || usage.given("--registry", "--context") == 0, "--registry and --context need --decode");
-        topics = topics.stream().distinct().toList();
+        usage.require(json || !headerMap, "--header-map needs --json");
         Decoding decoding = decode ? new Decoding(registry.connect(cluster), context, this::warn) : null;
         try {
             UnaryOperator<RecordFormat.Part> shown =
                     spec.commandLine().getOut() instanceof TerminalWriter ? RecordFormat::escaping : part -> part;
             format = json
-                    ? shown.apply((from, record, to) -> RecordJson.write(from, record, decoding, to))
+                    ? shown.apply((from, record, to) -> RecordJson.write(from, record, decoding, headerMap, to))
                     : new RecordFormat(pattern, shown, decoding)::write;
         } catch (IllegalArgumentException e) {
             usage.require(false, "--format: " + e.getMessage());

@@ -1,5 +1,7 @@
 package io.flotilla.cli.records;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -12,7 +14,11 @@ final class LineReader {
     private final InputStream in;
     private final boolean keepsCarriageReturns;
     private Runnable beforeWaiting = () -> {};
-    private byte[] buffer = new byte[64 << 10];
+    private byte[] buffer = new byte[256 << 10];
+
+    /** Wraps {@link #buffer}, because Netty searches eight bytes at a time. */
+    private ByteBuf searchable = Unpooled.wrappedBuffer(buffer);
+
     private int start;
     private int end;
     private long count;
@@ -37,16 +43,25 @@ final class LineReader {
     byte[] next() throws IOException {
         int searched = 0;
         while (true) {
-            for (int at = start + searched; at < end; at++) {
-                if (buffer[at] == '\n') {
-                    boolean carriageReturn = !keepsCarriageReturns && at > start && buffer[at - 1] == '\r';
-                    return take(carriageReturn ? at - 1 : at, at + 1);
-                }
+            int at = searchable.indexOf(start + searched, end, (byte) '\n');
+            if (at >= 0) {
+                boolean carriageReturn = !keepsCarriageReturns && at > start && buffer[at - 1] == '\r';
+                return take(carriageReturn ? at - 1 : at, at + 1);
             }
             searched = end - start;
             if (!read()) {
                 return start == end ? null : take(end, end);
             }
+        }
+    }
+
+    /** Whether the input has bytes that a read would return at once. */
+    boolean hasInput() {
+        try {
+            return in.available() > 0;
+        } catch (IOException e) {
+            // The next read reports it.
+            return false;
         }
     }
 
@@ -71,9 +86,10 @@ final class LineReader {
         byte[] target = kept > buffer.length / 2 ? new byte[2 * buffer.length] : buffer;
         System.arraycopy(buffer, start, target, 0, kept);
         buffer = target;
+        searchable = Unpooled.wrappedBuffer(buffer);
         start = 0;
         end = kept;
-        if (in.available() == 0) {
+        if (!hasInput()) {
             beforeWaiting.run();
         }
         int length = in.read(buffer, end, buffer.length - end);

@@ -4,10 +4,12 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.Usage;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
+import io.flotilla.client.topics.Topics;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.Subjects;
 import io.flotilla.wire.record.Compression;
@@ -39,7 +41,11 @@ import picocli.CommandLine.TypeConversionException;
             "A topic that does not exist is created if the cluster allows that."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:every record was acknowledged", "1:some were not", "2:wrong usage"})
+        exitCodeList = {
+            "0:every record was acknowledged",
+            "1:some were not; the message names their lines",
+            "2:wrong usage"
+        })
 public final class ProduceCommand implements Runnable {
     private final InputStream in;
 
@@ -71,7 +77,7 @@ public final class ProduceCommand implements Runnable {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
-            description = "Add this header to every record; may be repeated.")
+            description = "Add this header to every record; may be repeated. Also takes a JSON object of headers.")
     private List<String> headerOptions = new ArrayList<>();
 
     @Option(
@@ -83,7 +89,7 @@ public final class ProduceCommand implements Runnable {
     @Option(
             names = "--json",
             description = "Each line is a record as `consume --json` prints it: value, and optionally key, headers and"
-                    + " timestamp. A null value is a tombstone; keyBase64 and valueBase64 carry bytes. The fields topic and"
+                    + " timestamp. Headers may also be an object of names and values. A null value is a tombstone; keyBase64 and valueBase64 carry bytes. The fields topic and"
                     + " offset are ignored, and partition counts only with --keep-partitions.")
     private boolean json;
 
@@ -136,6 +142,11 @@ public final class ProduceCommand implements Runnable {
 
     /** By what they encode: key or value. */
     private final Map<String, Encoding> encodings = new TreeMap<>();
+
+    private byte[] separator;
+
+    /** The last line that the producer took, or that was skipped. */
+    private long linesTaken;
 
     public ProduceCommand(InputStream in) {
         this.in = in;
@@ -202,7 +213,19 @@ public final class ProduceCommand implements Runnable {
         usage.require(
                 keySubject == null || json || keySeparator != null, "--key-subject needs --key-separator or --json");
         usage.requirePositive("--schema-version", schemaVersion, Integer.MAX_VALUE);
+        if (keySeparator != null) {
+            separator = keySeparator.replace("\\t", "\t").getBytes(StandardCharsets.UTF_8);
+        }
         for (String header : headerOptions) {
+            if (header.startsWith("{") && header.endsWith("}")) {
+                try {
+                    headers.addAll(RecordJson.readHeaders(header));
+                    continue;
+                } catch (IllegalArgumentException e) {
+                    // It may still be NAME=VALUE.
+                    usage.require(header.contains("=") && !header.startsWith("{\""), "--header: " + e.getMessage());
+                }
+            }
             int equals = header.indexOf('=');
             usage.require(equals > 0, "--header takes NAME=VALUE, but was '" + header + "'");
             headers.add(RecordHeader.of(header.substring(0, equals), header.substring(equals + 1)));
@@ -230,14 +253,25 @@ public final class ProduceCommand implements Runnable {
     }
 
     private void produce(KafkaClient client, byte[] first, LineReader lines) {
+        boolean isNew = !new Topics(client).exists(topic);
         try (Producer producer = new Producer(client, topic, acks.code, compression)) {
+            if (isNew) {
+                spec.commandLine()
+                        .getErr()
+                        .println("Created topic " + topic + " with " + Amounts.count(producer.partitions(), "partition")
+                                + ", because it did not exist");
+            }
             // Whoever types wants each line sent; whoever pipes wants full batches.
-            lines.beforeWaiting(producer::flush);
+            lines.beforeWaiting(() -> producer.flushUntil(lines::hasInput));
             try {
                 write(first, lines, producer);
             } catch (ClientException | CommandException e) {
-                throw new CommandException("%s%n%d of the %d lines read so far were written"
-                        .formatted(e.getMessage(), producer.acknowledged(), lines.count()));
+                throw new CommandException("%s%n%d of the %d lines read so far were written%n%s"
+                        .formatted(
+                                e.getMessage(),
+                                producer.acknowledged(),
+                                lines.count(),
+                                MissingLines.describe(producer.unwritten(), producer.inDoubt(), linesTaken)));
             }
             long written = producer.acknowledged();
             String records = written == 1 ? " record" : " records";
@@ -265,9 +299,10 @@ public final class ProduceCommand implements Runnable {
         try {
             NewRecord record = parse(line, number);
             if (record != null) {
-                producer.add(record);
+                producer.add(record, number);
             }
-        } catch (CommandException e) {
+            linesTaken = number;
+        } catch (ClientException | CommandException e) {
             producer.flush();
             throw e;
         }
@@ -289,7 +324,6 @@ public final class ProduceCommand implements Runnable {
         if (keySeparator == null) {
             return new NewRecord(null, line, headers, partition, null);
         }
-        byte[] separator = keySeparator.replace("\\t", "\t").getBytes(StandardCharsets.UTF_8);
         int at = indexOf(separator, line);
         if (at < 0 && !raw && TextLines.isBlank(line)) {
             return null;
@@ -316,7 +350,8 @@ public final class ProduceCommand implements Runnable {
 
     private static int indexOf(byte[] part, byte[] line) {
         for (int at = 0; at <= line.length - part.length; at++) {
-            if (Arrays.equals(line, at, at + part.length, part, 0, part.length)) {
+            if (part.length == 0
+                    || (line[at] == part[0] && Arrays.equals(line, at, at + part.length, part, 0, part.length))) {
                 return at;
             }
         }

@@ -36,7 +36,8 @@ final class RecordJson {
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
-    private static final String HEADERS = "headers must be an array of objects with a key and a value";
+    private static final String HEADERS =
+            "headers must be an array of objects with a key and a value, or an object of names and values";
 
     private final byte[] line;
     private final JsonParser parser;
@@ -50,7 +51,8 @@ final class RecordJson {
         this.parser = parser;
     }
 
-    static void write(TopicPartition partition, Record record, @Nullable Decoding decoding, OutputStream out)
+    static void write(
+            TopicPartition partition, Record record, @Nullable Decoding decoding, boolean headerMap, OutputStream out)
             throws IOException {
         Map<String, @Nullable Object> fields = Json.object(
                 "topic", partition.topic(),
@@ -66,6 +68,15 @@ final class RecordJson {
             headers.add(pair);
         }
         fields.put("headers", headers);
+        if (headerMap) {
+            Map<String, @Nullable Object> byName = Json.object();
+            for (RecordHeader header : record.headers()) {
+                byName.put(
+                        header.key(),
+                        header.value() == null ? null : header.value().toString(UTF_8));
+            }
+            fields.put("headerMap", byName);
+        }
         out.write((Json.line(fields) + "\n").getBytes(UTF_8));
     }
 
@@ -108,8 +119,26 @@ final class RecordJson {
 
     /** @param encoded which of {@code key} and {@code value} to return as JSON */
     static NewRecord read(byte[] line, Set<String> encoded) {
+        return parse(line, encoded, RecordJson::record);
+    }
+
+    /** Reads an object of headers. Throws {@link IllegalArgumentException} for anything else. */
+    static List<RecordHeader> readHeaders(String object) {
+        return parse(object.getBytes(UTF_8), Set.of(), json -> {
+            json.parser.nextToken();
+            List<RecordHeader> headers = json.headers();
+            require(json.parser.nextToken() == null, "expected one object");
+            return headers;
+        });
+    }
+
+    private interface Reading<T> {
+        T from(RecordJson json) throws IOException;
+    }
+
+    private static <T> T parse(byte[] line, Set<String> encoded, Reading<T> reading) {
         try (JsonParser parser = FACTORY.createParser(line)) {
-            return new RecordJson(line, parser, encoded).record();
+            return reading.from(new RecordJson(line, parser, encoded));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e.getOriginalMessage().replaceAll("(?s) \\(start marker.*", ""), e);
         } catch (IOException e) {
@@ -138,7 +167,7 @@ final class RecordJson {
                 case "headers" -> headers = isNull ? List.of() : headers();
                 case "partition" -> partition = isNull ? null : (int) number(field, 0, Integer.MAX_VALUE);
                 case "timestamp" -> timestamp = isNull ? null : number(field, -1, Long.MAX_VALUE);
-                case "topic", "offset", "keyError", "valueError", "keyDecoded", "valueDecoded", "transaction" ->
+                case "topic", "offset", "headerMap", "keyError", "valueError", "keyDecoded", "valueDecoded", "transaction" ->
                     parser.skipChildren();
                 case "keySchema", "valueSchema" -> {
                     String part = field.replace("Schema", "");
@@ -159,8 +188,16 @@ final class RecordJson {
     }
 
     private List<RecordHeader> headers() throws IOException {
-        require(parser.currentToken() == JsonToken.START_ARRAY, HEADERS);
         List<RecordHeader> headers = new ArrayList<>();
+        if (parser.currentToken() == JsonToken.START_OBJECT) {
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                byte[] value = bytes("value");
+                headers.add(new RecordHeader(name, value == null ? null : Unpooled.wrappedBuffer(value)));
+            }
+            return headers;
+        }
+        require(parser.currentToken() == JsonToken.START_ARRAY, HEADERS);
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             require(parser.currentToken() == JsonToken.START_OBJECT, HEADERS);
             byte[] key = null;

@@ -2,18 +2,22 @@ package io.flotilla.cli.topic;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.SettingOptions;
+import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.partition.MoveCommand;
+import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.connection.KafkaClient;
 import java.io.PrintWriter;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code flotilla topic alter}. */
@@ -22,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "alter",
         description = {
-            "Change a topic's settings, partitions or replication factor.",
-            "If one part is refused, nothing changes."
+            "Change topics' settings, partitions or replication factor.",
+            "If one part is refused, nothing changes in that topic."
         })
 final class TopicAlterCommand implements Runnable {
     @Spec
@@ -32,8 +36,8 @@ final class TopicAlterCommand implements Runnable {
     @Mixin
     private BootstrapOption cluster;
 
-    @Parameters(paramLabel = "TOPIC", description = "Its name.")
-    private String topic;
+    @Mixin
+    private TopicSelection selection;
 
     @Mixin
     private SettingOptions settings;
@@ -53,6 +57,9 @@ final class TopicAlterCommand implements Runnable {
     @Option(names = "--wait", description = "Return only when the replicas have been added or removed.")
     private boolean wait;
 
+    @Option(names = "--yes", description = "With --regex, change the matches; without it they are only listed.")
+    private boolean yes;
+
     @Override
     public void run() {
         Usage usage = new Usage(spec);
@@ -62,17 +69,28 @@ final class TopicAlterCommand implements Runnable {
         usage.requirePositive("--partitions", partitions, Integer.MAX_VALUE);
         usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
         try (KafkaClient client = cluster.connect()) {
-            TopicChange change = TopicChange.plan(client, topic, settings.change(), partitions, replicationFactor);
-            change.apply();
-            print(change);
+            List<String> topics = selection.resolve(client);
+            if (!selection.confirm(topics, yes, "change")) {
+                return;
+            }
+            Set<TopicPartition> moving = new LinkedHashSet<>();
+            TopicSelection.forEach(spec, topics, topic -> {
+                TopicChange change = TopicChange.plan(client, topic, settings.change(), partitions, replicationFactor);
+                change.apply();
+                print(topic, change);
+                moving.addAll(change.moves().keySet());
+            });
             if (wait) {
-                MoveCommand.await(client, change.moves().keySet(), spec.commandLine());
+                MoveCommand.await(client, moving, spec.commandLine());
             }
         }
     }
 
-    private void print(TopicChange change) {
+    private void print(String topic, TopicChange change) {
         PrintWriter out = spec.commandLine().getOut();
+        if (!selection.isSingle()) {
+            out.println("Topic " + topic + ":");
+        }
         settings.print(out);
         if (partitions != null) {
             out.printf("Topic %s has %d partitions, %d of them new%n", topic, partitions, change.addedPartitions());

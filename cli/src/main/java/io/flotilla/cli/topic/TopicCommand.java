@@ -3,8 +3,10 @@ package io.flotilla.cli.topic;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.SettingOptions;
+import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
+import io.flotilla.cli.output.Listing;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
@@ -13,7 +15,7 @@ import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -46,10 +48,14 @@ public final class TopicCommand implements Runnable {
                 "Say what to do: create, list, describe, alter, trim, delete, restore or verify-remote.");
     }
 
-    @Command(name = "create", description = "Create a topic.")
+    @Command(name = "create", description = "Create topics.")
     void create(
             @Mixin BootstrapOption cluster,
-            @Parameters(paramLabel = "TOPIC", description = "Its name: letters, digits, '.', '_' and '-'.") String name,
+            @Parameters(
+                            paramLabel = "TOPIC",
+                            arity = "1..*",
+                            description = "Their names: letters, digits, '.', '_' and '-'.")
+                    List<String> names,
             @Option(
                             names = {"-p", "--partitions"},
                             paramLabel = "N",
@@ -64,18 +70,23 @@ public final class TopicCommand implements Runnable {
             @Option(
                             names = {"-c", "--config"},
                             paramLabel = "NAME=VALUE",
-                            description = "Topic configuration, such as retention.ms=3600000; may be repeated.")
+                            description =
+                                    "Topic configuration, such as retention.ms=7d or segment.bytes=1GiB; may be repeated.")
                     Map<String, String> configs) {
         Usage usage = Usage.of(spec, "create");
         usage.requirePositive("--partitions", partitions, Integer.MAX_VALUE);
         usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
+        TopicSelection.requireNames(usage.command(), names);
+        Map<String, String> settings = configs == null ? Map.of() : usage.plain(configs);
         try (KafkaClient client = cluster.connect()) {
-            CreateTopicsResponse.Topic created = new Topics(client)
-                    .create(name, partitions, replicationFactor, configs == null ? new LinkedHashMap<>() : configs);
-            out().printf(
-                            "Created topic %s: %d partitions, replication factor %d%n",
-                            name, created.numPartitions(), created.replicationFactor());
-            warnOfTwoReplicas(created.replicationFactor(), spec);
+            TopicSelection.forEach(spec, names.stream().distinct().toList(), name -> {
+                CreateTopicsResponse.Topic created =
+                        new Topics(client).create(name, partitions, replicationFactor, settings);
+                out().printf(
+                                "Created topic %s: %d partitions, replication factor %d%n",
+                                name, created.numPartitions(), created.replicationFactor());
+                warnOfTwoReplicas(created.replicationFactor(), spec);
+            });
         }
     }
 
@@ -115,54 +126,98 @@ public final class TopicCommand implements Runnable {
 
     @Command(
             name = "describe",
-            description = "Show a topic's own settings, and its partitions' leaders, replicas, offsets and sizes.")
+            description = "Show topics' own settings, and their partitions' leaders, replicas, offsets and sizes.")
     void describe(
             @Mixin BootstrapOption cluster,
-            @Parameters(paramLabel = "TOPIC", description = "Its name.") String name,
-            @Option(names = "--settings", description = "Show all its settings instead, defaults included.")
+            @Mixin TopicSelection selection,
+            @Option(names = "--settings", description = "Show all settings instead, defaults included.")
                     boolean allSettings,
-            @Option(names = "--json", description = Json.HELP) boolean json) {
+            @Option(
+                            names = "--json",
+                            description = "Print JSON, for programs; an array for several names or a pattern.")
+                    boolean json) {
         try (KafkaClient client = cluster.connect()) {
-            TopicDetails topic = new Topics(client).details(name);
-            List<Configs.Setting> settings = null;
+            List<String> names = selection.resolve(client);
+            List<Object> described = new ArrayList<>();
             try {
-                settings = new Configs(client).describe(Configs.Resource.TOPIC, name);
-            } catch (ClientException e) {
-                if (allSettings || !e.isDenial()) {
-                    throw e;
+                TopicSelection.forEach(spec, names, name -> {
+                    if (!json && !name.equals(names.get(0))) {
+                        out().println();
+                    }
+                    described.add(
+                            allSettings
+                                    ? describeSettings(client, name, selection.isSingle(), json)
+                                    : describe(client, name, json));
+                });
+            } finally {
+                if (json && !described.isEmpty()) {
+                    out().println(Json.of(selection.isSingle() ? described.get(0) : described));
                 }
-                spec.commandLine().getErr().println("warning: the settings are left out; " + e.getMessage());
-            }
-            if (allSettings) {
-                SettingOptions.listing(settings).print(out(), json);
-                return;
-            }
-            TopicFormat format = new TopicFormat(
-                    topic, settings, new Mirrors(client).origin(name).orElse(null));
-            if (json) {
-                out().println(format.json());
-            } else {
-                format.print(out());
             }
         }
     }
 
-    @Command(name = "delete", description = "Delete a topic with all its records.")
+    /** Returns the topic for {@link Json}, and prints it unless {@code json} is set. */
+    private Object describe(KafkaClient client, String name, boolean json) {
+        TopicDetails topic = new Topics(client).details(name);
+        List<Configs.Setting> settings = null;
+        try {
+            settings = new Configs(client).describe(Configs.Resource.TOPIC, name);
+        } catch (ClientException e) {
+            if (!e.isDenial()) {
+                throw e;
+            }
+            spec.commandLine().getErr().println("warning: the settings are left out; " + e.getMessage());
+        }
+        TopicFormat format = new TopicFormat(
+                topic, settings, new Mirrors(client).origin(name).orElse(null));
+        if (!json) {
+            format.print(out());
+        }
+        return format.fields();
+    }
+
+    /** Likewise, for all its settings. */
+    private Object describeSettings(KafkaClient client, String name, boolean single, boolean json) {
+        // Fails with the better message for a topic that does not exist.
+        new Topics(client).describe(name);
+        Listing listing = SettingOptions.listing(new Configs(client).describe(Configs.Resource.TOPIC, name));
+        if (!json) {
+            if (!single) {
+                out().println("Topic " + name);
+            }
+            listing.print(out(), false);
+        }
+        return single ? listing.rows() : Json.object("topic", name, "settings", listing.rows());
+    }
+
+    @Command(name = "delete", description = "Delete topics with all their records.")
     void delete(
             @Mixin BootstrapOption cluster,
-            @Parameters(paramLabel = "TOPIC", description = "Its name.") String name,
-            @Option(names = "--force", description = "Delete it even if brokers use it themselves.") boolean force) {
+            @Mixin TopicSelection selection,
+            @Option(names = "--yes", description = "With --regex, delete the matches; without it they are only listed.")
+                    boolean yes,
+            @Option(names = "--force", description = "Delete a topic even if brokers use it themselves.")
+                    boolean force) {
         try (KafkaClient client = cluster.connect()) {
             Topics topics = new Topics(client);
-            if (!force && topics.isInternal(name)) {
-                throw new CommandException(name + " is an internal topic, and deleting it erases "
-                        + (name.equals("__consumer_offsets")
-                                ? "the offsets of all consumer groups"
-                                : "state that brokers need")
-                        + "\nnothing was deleted; add --force to delete it anyway");
+            List<String> names = selection.resolve(client);
+            if (!selection.confirm(names, yes, "delete")) {
+                return;
             }
-            topics.delete(name);
-            out().println("Deleted topic " + name);
+            for (String name : names) {
+                if (!force && topics.isInternal(name)) {
+                    throw new CommandException(name + " is an internal topic, and deleting it erases "
+                            + (name.equals("__consumer_offsets")
+                                    ? "the offsets of all consumer groups"
+                                    : "state that brokers need")
+                            + "\nnothing was deleted; add --force to delete it anyway");
+                }
+            }
+            TopicSelection.forEach(spec, names, name -> {
+                topics.delete(name);
+                out().println("Deleted topic " + name);
+            });
         }
     }
 

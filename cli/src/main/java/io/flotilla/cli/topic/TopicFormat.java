@@ -44,7 +44,7 @@ record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings,
         partitions("none").print(out, false);
     }
 
-    String json() {
+    Map<String, Object> fields() {
         Map<String, Object> json = Json.object(
                 "topic", topic.name(),
                 "id", id(),
@@ -64,7 +64,7 @@ record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings,
                             "sourceCluster", origin.sourceClusterId(),
                             "stage", Json.name(origin.stage())));
         }
-        return Json.of(json);
+        return json;
     }
 
     private Map<String, @Nullable String> ownSettings() {

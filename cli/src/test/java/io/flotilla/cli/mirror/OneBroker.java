@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster of one broker in this process. */
-record OneBroker(Broker broker, String address) implements AutoCloseable {
-    static OneBroker start(Path directory, String protocol, Map<String, String> settings) throws Exception {
+public record OneBroker(Broker broker, String address) implements AutoCloseable {
+    public static OneBroker start(Path directory, String protocol, Map<String, String> settings) throws Exception {
         String address = freeAddress();
         Map<String, String> properties = new HashMap<>(settings);
         properties.put("node.id", "1");

@@ -32,6 +32,7 @@ class RecordJsonTest {
                     new TopicPartition("t", 3),
                     new Record(7, i, Unpooled.wrappedBuffer(key), Unpooled.wrappedBuffer(value), headers),
                     null,
+                    false,
                     out);
 
             NewRecord read = RecordJson.read(out.toByteArray());
@@ -65,7 +66,7 @@ class RecordJsonTest {
             {"value": 1                      | end-of-input
             {"valueBase64": "!!"}            | base64
             {"value": 1, "partition": "one"} | partition must be a whole number
-            {"value": 1, "headers": {}}      | headers must be an array
+            {"value": 1, "headers": 12}      | headers must be an array
             {"value": 1, "headers": [{}]}    | headers must be an array
             """)
     void saysWhatIsWrongWithALine(String line, String message) {

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SaslHandshakeResponse;
 import io.flotilla.wire.message.UnwritableMessageException;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.DataInputStream;
@@ -30,11 +31,12 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection to one broker, one request at a time, each in the highest version that both sides know. For one thread.
+ * One connection to one broker, with each request in the highest version that both sides know. For one thread.
  * After a {@link ClientException} that is a network error the connection is of no more use.
  */
 public final class BrokerConnection implements AutoCloseable {
@@ -43,7 +45,20 @@ public final class BrokerConnection implements AutoCloseable {
     /** Brokers that support this format version answer AddressTicket; older ones would close the connection. */
     private static final int FIRST_WITH_TICKETS = 4;
 
+    /** What an HTTP server's response starts with, read as the length of a frame. */
+    private static final int HTTP = 0x48545450;
+
+    /** A socket takes a heap buffer in one piece, and a direct one only in small copies. */
+    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
+
+    /** A smaller request fits into the socket's buffers, so its write does not wait for the broker. */
+    private static final int MIN_BLOCKING_BYTES = 16 << 10;
+
     private final HostPort address;
+
+    /** The socket below TLS. Closing it ends a blocked write, which closing the TLS socket would wait for. */
+    private final Socket plain;
+
     private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
@@ -59,7 +74,8 @@ public final class BrokerConnection implements AutoCloseable {
     /** Whether the broker has answered anything but ApiVersions, which needs no login. */
     private boolean served;
 
-    private BrokerConnection(HostPort address, Socket socket, ClientProfile profile) throws IOException {
+    private BrokerConnection(HostPort address, Socket plain, Socket socket, ClientProfile profile) throws IOException {
+        this.plain = plain;
         this.profile = profile;
         this.security = profile.security();
         this.address = address;
@@ -78,7 +94,7 @@ public final class BrokerConnection implements AutoCloseable {
             socket.setTcpNoDelay(true);
             Socket secured =
                     security.tls() == null ? socket : TlsSockets.handshake(socket, address, security.tls(), timeoutMs);
-            BrokerConnection connection = new BrokerConnection(address, secured, profile);
+            BrokerConnection connection = new BrokerConnection(address, socket, secured, profile);
             ApiVersionsResponse offered = connection.negotiate(timeoutMs);
             if (profile.relay() != null) {
                 connection.relay(profile.relay(), offered, timeoutMs);
@@ -152,10 +168,15 @@ public final class BrokerConnection implements AutoCloseable {
 
     /** False once the connection was lost or closed. Closes one whose session is about to end, so that the caller logs in again. */
     public boolean isOpen() {
-        if (System.nanoTime() - openedNanos > usableNanos) {
+        if (isExpiring()) {
             close();
         }
         return !socket.isClosed();
+    }
+
+    /** Whether the session is about to end, so that no further request should start. */
+    public boolean isExpiring() {
+        return System.nanoTime() - openedNanos > usableNanos;
     }
 
     /** Sends a request and waits for its answer, at most {@code timeoutMs}. */
@@ -170,9 +191,17 @@ public final class BrokerConnection implements AutoCloseable {
         return responseType.cast(read(api, exchange(request, version, timeoutMs, maxBytes), version));
     }
 
-    /** Sends a request that has no answer: a produce with acks=0. */
-    void send(ApiMessage request) {
-        write(request, versionOf(apiOf(request)));
+    /** A request whose response has not been read. */
+    public record Sent(ApiKey api, short version, int id) {}
+
+    /** Sends a request without waiting for its response. The caller must {@link #receive} all responses, in order. */
+    public Sent send(ApiMessage request, int timeoutMs) {
+        return write(request, versionOf(apiOf(request)), timeoutMs);
+    }
+
+    /** Waits for the response to the oldest unanswered request, at most {@code timeoutMs}. */
+    public <R extends ApiMessage> R receive(Sent sent, Class<R> responseType, int timeoutMs) {
+        return responseType.cast(read(sent.api(), readFrame(sent, timeoutMs, Integer.MAX_VALUE), sent.version()));
     }
 
     boolean offers(ApiKey api) {
@@ -190,10 +219,17 @@ public final class BrokerConnection implements AutoCloseable {
     }
 
     private ByteBuf exchange(ApiMessage request, short version, int timeoutMs, int maxBytes) {
-        int sent = write(request, version);
+        return readFrame(write(request, version, timeoutMs), timeoutMs, maxBytes);
+    }
+
+    private ByteBuf readFrame(Sent sent, int timeoutMs, int maxBytes) {
         try {
             socket.setSoTimeout(timeoutMs);
             int length = in.readInt();
+            if (length == HTTP && !served) {
+                throw lost("this port speaks HTTP, as a console, a schema registry or metrics do; give the port of a"
+                        + " broker's Kafka listener, such as 9092");
+            }
             boolean tooLarge = length <= maxBytes && length > profile.maxResponseBytes();
             if (served && tooLarge) {
                 close();
@@ -208,17 +244,17 @@ public final class BrokerConnection implements AutoCloseable {
                 throw new IOException("a response of " + length + " bytes");
             }
             ByteBuf frame = length > maxBytes ? readClipped(length) : readFully(length);
-            int received = ResponseHeader.read(frame, apiOf(request).responseHeaderVersion(version))
+            int received = ResponseHeader.read(frame, sent.api().responseHeaderVersion(sent.version()))
                     .correlationId();
-            if (received != sent) {
-                throw new IOException("response " + received + " to request " + sent);
+            if (received != sent.id()) {
+                throw new IOException("response " + received + " to request " + sent.id());
             }
-            served |= apiOf(request) != ApiKey.API_VERSIONS;
+            served |= sent.api() != ApiKey.API_VERSIONS;
             return frame;
         } catch (SocketTimeoutException e) {
             throw lost("no answer in " + timeoutMs + " ms");
         } catch (IOException | MalformedMessageException e) {
-            throw broken(e, apiOf(request));
+            throw broken(e, sent.api());
         }
     }
 
@@ -235,20 +271,31 @@ public final class BrokerConnection implements AutoCloseable {
         return ClippedFrame.of(head, length);
     }
 
-    private int write(ApiMessage request, short version) {
+    private Sent write(ApiMessage request, short version, int timeoutMs) {
         int id = correlationId++;
         ByteBuf frame;
         try {
-            frame = Frames.encodeRequest(UnpooledByteBufAllocator.DEFAULT, request, version, id, profile.clientId());
+            frame = Frames.encodeRequest(HEAP, request, version, id, profile.clientId());
         } catch (UnwritableMessageException e) {
             throw ClientException.fatal(address + " is too old: " + e.getMessage());
         }
+        // A socket has no timeout for writes.
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        if (frame.readableBytes() >= MIN_BLOCKING_BYTES) {
+            var unused = written.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).exceptionally(late -> {
+                closeQuietly(plain);
+                return null;
+            });
+        }
         try {
             frame.readBytes(out, frame.readableBytes());
-            return id;
+            return new Sent(apiOf(request), version, id);
         } catch (IOException e) {
-            throw broken(e, apiOf(request));
+            throw written.isDone()
+                    ? lost("it did not read a request in " + timeoutMs + " ms")
+                    : broken(e, apiOf(request));
         } finally {
+            written.complete(null);
             frame.release();
         }
     }

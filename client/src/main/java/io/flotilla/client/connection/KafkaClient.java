@@ -33,6 +33,8 @@ public final class KafkaClient implements AutoCloseable {
     /** A broker that takes longer than this to describe itself is as good as down. */
     private static final int PROBE_TIMEOUT_MS = 5_000;
 
+    private static final String QUOTES = "\"'\u2018\u2019\u201c\u201d";
+
     private static final byte GROUP_KEY = 0;
     private static final byte TRANSACTION_KEY = 1;
 
@@ -73,10 +75,7 @@ public final class KafkaClient implements AutoCloseable {
      */
     public static KafkaClient connect(
             String bootstrap, ClientSecurity security, long timeoutMs, Predicate<ClientException> patience) {
-        List<HostPort> addresses = new ArrayList<>();
-        for (String address : bootstrap.split(",", -1)) {
-            addresses.add(HostPort.parse(withoutListenerName(address.trim(), security)));
-        }
+        List<HostPort> addresses = parseAddresses(bootstrap, !security.equals(ClientSecurity.PLAINTEXT));
         KafkaClient client = new KafkaClient(addresses, ClientProfile.ofCommands(security), timeoutMs, patience);
         while (true) {
             try {
@@ -109,14 +108,32 @@ public final class KafkaClient implements AutoCloseable {
         this.timeoutMs = timeoutMs;
     }
 
-    private static String withoutListenerName(String address, ClientSecurity security) {
+    /**
+     * Reads the addresses that {@link #connect(String, ClientSecurity, long, Predicate)} takes.
+     *
+     * @param isSecured whether the client has TLS or SASL
+     * @throws IllegalArgumentException when one is malformed
+     */
+    public static List<HostPort> parseAddresses(String bootstrap, boolean isSecured) {
+        List<HostPort> addresses = new ArrayList<>();
+        for (String address : bootstrap.split(",", -1)) {
+            if (address.chars().anyMatch(c -> QUOTES.indexOf(c) >= 0)) {
+                throw new IllegalArgumentException(bootstrap + " has quotes in it; remove them. A properties file or"
+                        + " an environment file keeps quotes as part of the value");
+            }
+            addresses.add(HostPort.parse(withoutListenerName(address.trim(), isSecured)));
+        }
+        return addresses;
+    }
+
+    private static String withoutListenerName(String address, boolean isSecured) {
         String[] parts = address.split("://", 2);
         if (parts.length == 2 && parts[0].matches("(?i)https?")) {
             throw new IllegalArgumentException(
                     "'" + address + "': " + parts[0] + " is not supported; write host:port or PLAINTEXT://host:port");
         }
         boolean secured = parts.length == 2 && parts[0].matches("(?i)SSL|SASL_SSL|SASL_PLAINTEXT");
-        if (secured && security.equals(ClientSecurity.PLAINTEXT)) {
+        if (secured && !isSecured) {
             throw new IllegalArgumentException(
                     "'" + address + "': " + parts[0] + " needs --command-config with security.protocol");
         }
@@ -243,11 +260,6 @@ public final class KafkaClient implements AutoCloseable {
         BrokerConnection fresh = open(address, waitMs);
         connections.put(brokerId, fresh);
         return fresh.call(request, responseType, waitMs);
-    }
-
-    /** Sends one broker a request that has no answer. */
-    public void send(int brokerId, ApiMessage request) {
-        connection(brokerId).send(request);
     }
 
     /**
@@ -385,7 +397,8 @@ public final class KafkaClient implements AutoCloseable {
         throw ClientException.network(String.join("\n", failures));
     }
 
-    private BrokerConnection connection(int brokerId) {
+    /** The connection that {@link #call(int, ApiMessage, Class)} uses too, so read every response before the next call. */
+    public BrokerConnection connection(int brokerId) {
         BrokerConnection connection = connections.get(brokerId);
         if (connection == null || !connection.isOpen()) {
             HostPort address = addresses.get(brokerId);

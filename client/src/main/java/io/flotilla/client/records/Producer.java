@@ -1,42 +1,77 @@
 package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.InitProducerIdResponse;
 import io.flotilla.wire.message.MetadataResponse;
-import io.flotilla.wire.message.ProduceRequest;
-import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
- * Writes records to one topic, a batch per partition at a time, each tried until it is acknowledged. With acks=all it is
- * idempotent (KIP-98): trying again writes nothing twice. For one thread.
+ * Writes records to one topic. It batches further records while earlier batches are in flight, and retries each batch until it is
+ * acknowledged. With acks=all it is idempotent (KIP-98): a retry writes nothing twice. After a write has failed with a
+ * {@link ClientException}, nothing is in flight and the producer sends no more. For one thread.
  */
 public final class Producer implements AutoCloseable {
-    private static final int BATCH_BYTES = 64 * 1024;
-    private static final short ALL = -1;
+    static final short ACKS_ALL = -1;
+
+    private static final int BATCH_BYTES = 512 << 10;
+
+    /** With acks=0 no broker would report that a batch is too large for the topic. */
+    private static final int UNACKNOWLEDGED_BATCH_BYTES = 64 << 10;
+
+    /** Limits the unfinished batches of all partitions together. */
+    private static final long MAX_OPEN_BYTES = 16 << 20;
+
+    /** About what a record takes beyond its data: its framing and its number. */
+    private static final int RECORD_OVERHEAD_BYTES = 24;
+
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final KafkaClient client;
     private final String topicName;
-    private final short acks;
+    private final int batchBytes;
     private final Compression compression;
     private final Partitioner partitioner;
-    private final SortedMap<Integer, RecordBatchBuilder> open = new TreeMap<>();
-    private final SortedMap<Integer, Integer> sequences = new TreeMap<>();
-    private MetadataResponse.Topic topic;
+    private final ProducePipeline pipeline;
+
+    /** By partition; null where there is none. */
+    private final OpenBatch[] open;
+
+    /** By partition, the sequence number of its next batch. */
+    private final int[] sequences;
+
+    private long openBytes;
+
+    /** No record of an open batch was added before this time. */
+    private long openSinceNanos;
+
     private long producerId = -1;
     private short producerEpoch = -1;
-    private long acknowledged;
+
+    /** A batch that still takes records. */
+    private static final class OpenBatch {
+        final RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT);
+        long[] numbers = new long[8];
+        long weight;
+
+        long[] numbers() {
+            return Arrays.copyOf(numbers, builder.recordCount());
+        }
+    }
 
     /**
      * Looks for the topic, and lets it be made when the cluster allows that.
@@ -46,11 +81,14 @@ public final class Producer implements AutoCloseable {
     public Producer(KafkaClient client, String topicName, short acks, Compression compression) {
         this.client = client;
         this.topicName = topicName;
-        this.acks = acks;
+        this.batchBytes = acks == 0 ? UNACKNOWLEDGED_BATCH_BYTES : BATCH_BYTES;
         this.compression = compression;
-        this.topic = client.topic(topicName, true);
-        this.partitioner = new Partitioner(topic.partitions().size(), (int) System.nanoTime());
-        if (acks == ALL) {
+        MetadataResponse.Topic topic = client.topic(topicName, true);
+        this.open = new OpenBatch[topic.partitions().size()];
+        this.sequences = new int[open.length];
+        this.partitioner = new Partitioner(open.length, (int) System.nanoTime());
+        this.pipeline = new ProducePipeline(client, topicName, topic, acks, compression);
+        if (acks == ACKS_ALL) {
             becomeIdempotent();
         }
     }
@@ -72,29 +110,49 @@ public final class Producer implements AutoCloseable {
         add(new NewRecord(key, value, List.of(), null, null));
     }
 
+    /** Adds a record that needs no number. */
+    public void add(NewRecord record) {
+        add(record, 0);
+    }
+
     /**
      * Adds a record. Where it would make its partition's batch too large, that is sent before: a large record is a batch of its
-     * own, and not refused because of what it came with.
+     * own, and not refused because of what it came with. Blocks while the brokers are behind.
+     *
+     * @param number what {@link #unwritten} and {@link #inDoubt} call the record
      */
-    public void add(NewRecord record) {
-        int partition = partitionOf(record);
-        RecordBatchBuilder batch = open.get(partition);
-        if (batch != null && batch.sizeInBytes() + record.bytes() > BATCH_BYTES) {
-            open.remove(partition);
-            send(partition, batch);
-            add(record);
-            return;
+    public void add(NewRecord record, long number) {
+        int bytes = record.bytes();
+        if (openBytes > MAX_OPEN_BYTES) {
+            sendAll();
         }
+        int partition = partitionOf(record);
+        int limit = Math.min(batchBytes, pipeline.maxBatchBytes());
+        while (open[partition] != null && open[partition].builder.sizeInBytes() + bytes > limit) {
+            finish(partition);
+            pipeline.send();
+            partition = partitionOf(record);
+        }
+        if (open[partition] == null) {
+            open[partition] = new OpenBatch();
+            openSinceNanos = openBytes == 0 ? System.nanoTime() : openSinceNanos;
+        }
+        OpenBatch batch = open[partition];
+        int index = batch.builder.recordCount();
+        if (index == batch.numbers.length) {
+            batch.numbers = Arrays.copyOf(batch.numbers, 2 * index);
+        }
+        batch.numbers[index] = number;
         long timestamp = record.timestamp() == null ? System.currentTimeMillis() : record.timestamp();
-        open.computeIfAbsent(partition, this::newBatch)
-                .append(timestamp, wrap(record.key()), wrap(record.value()), record.headers());
+        batch.builder.append(timestamp, wrap(record.key()), wrap(record.value()), record.headers());
+        batch.weight += bytes + RECORD_OVERHEAD_BYTES;
+        openBytes += bytes + RECORD_OVERHEAD_BYTES;
     }
 
     private int partitionOf(NewRecord record) {
         Integer given = record.partition();
-        if (given != null && (given < 0 || given >= topic.partitions().size())) {
-            throw ClientException.noSuchPartition(
-                    topicName, given, topic.partitions().size());
+        if (given != null && (given < 0 || given >= open.length)) {
+            throw ClientException.noSuchPartition(topicName, given, open.length);
         }
         return given != null ? given : partitioner.partition(record.key());
     }
@@ -103,88 +161,84 @@ public final class Producer implements AutoCloseable {
         return bytes == null ? null : Unpooled.wrappedBuffer(bytes);
     }
 
+    private void finish(int partition) {
+        OpenBatch batch = open[partition];
+        open[partition] = null;
+        openBytes -= batch.weight;
+        if (producerId >= 0) {
+            batch.builder.producer(producerId, producerEpoch, sequences[partition]);
+            sequences[partition] = RecordBatch.addToSequence(sequences[partition], batch.builder.recordCount());
+        }
+        pipeline.add(new PendingBatch(partition, batch.builder.compression(compression), batch.numbers()));
+        partitioner.nextBatch();
+    }
+
+    private void sendAll() {
+        for (int partition = 0; partition < open.length && openBytes > 0; partition++) {
+            if (open[partition] != null) {
+                finish(partition);
+            }
+        }
+        pipeline.send();
+    }
+
     /** Sends everything that was added and waits for the acknowledgements. */
     public void flush() {
-        while (!open.isEmpty()) {
-            int partition = open.firstKey();
-            send(partition, open.remove(partition));
+        sendAll();
+        pipeline.await(() -> false);
+    }
+
+    /**
+     * Like {@link #flush}, for a caller that has run out of input: returns early once it has more. Records wait up to 10 ms for others
+     * to join their batch.
+     */
+    public void flushUntil(BooleanSupplier hasInput) {
+        while (openBytes > 0 && System.nanoTime() - openSinceNanos < LINGER_NANOS) {
+            if (hasInput.getAsBoolean()) {
+                return;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
         }
+        sendAll();
+        pipeline.await(hasInput);
+    }
+
+    /** The number of the topic's partitions. */
+    public int partitions() {
+        return open.length;
     }
 
     /** Records acknowledged so far; with acks=0, records sent. */
     public long acknowledged() {
-        return acknowledged;
+        return pipeline.acknowledged();
     }
 
-    private RecordBatchBuilder newBatch(int partition) {
-        RecordBatchBuilder batch = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT).compression(compression);
-        return producerId < 0 ? batch : batch.producer(producerId, producerEpoch, sequences.getOrDefault(partition, 0));
+    /** After a failure, the numbers of the added records that no broker has, in ascending order. */
+    public long[] unwritten() {
+        Stream<long[]> unsent = Arrays.stream(open).filter(Objects::nonNull).map(OpenBatch::numbers);
+        return sorted(Stream.concat(unsent, pending(false)));
     }
 
-    private void send(int partition, RecordBatchBuilder builder) {
-        int count = builder.recordCount();
-        ByteBuf batch = builder.build();
-        try {
-            client.retrying(() -> {
-                attempt(partition, batch);
-                return null;
-            });
-        } finally {
-            batch.release();
-        }
-        sequences.merge(partition, count, Integer::sum);
-        acknowledged += count;
-        partitioner.nextBatch();
+    /** After a failure, the numbers of the records that were sent but got no definite answer, in ascending order. */
+    public long[] inDoubt() {
+        return sorted(pending(true));
     }
 
-    private void attempt(int partition, ByteBuf batch) {
-        try {
-            ProduceRequest request = ProduceRequest.builder()
-                    .acks(acks)
-                    .timeoutMs(client.timeoutMs())
-                    .topicData(List.of(ProduceRequest.Topic.builder()
-                            .name(topicName)
-                            .topicId(topic.topicId())
-                            .partitionData(List.of(ProduceRequest.Partition.builder()
-                                    .index(partition)
-                                    .records(batch)
-                                    .build()))
-                            .build()))
-                    .build();
-            int leader = topic.partitions().stream()
-                    .filter(candidate -> candidate.partitionIndex() == partition)
-                    .findFirst()
-                    .orElseThrow()
-                    .leaderId();
-            if (acks == 0) {
-                client.send(leader, request);
-                return;
-            }
-            ProduceResponse.Partition answer = client.call(leader, request, ProduceResponse.class)
-                    .responses()
-                    .get(0)
-                    .partitionResponses()
-                    .get(0);
-            // A duplicate is what an earlier attempt wrote whose acknowledgement was lost.
-            if (answer.errorCode() != ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code()) {
-                client.check(
-                        answer.errorCode(),
-                        "writing to " + topicName + "-" + partition,
-                        answer.errorMessage(),
-                        Operation.WRITE.onTopic(topicName));
-            }
-        } catch (ClientException e) {
-            if (e.retriable()) {
-                topic = client.topic(topicName, false);
-            }
-            throw e;
-        }
+    private Stream<long[]> pending(boolean inDoubt) {
+        return pipeline.unacknowledged()
+                .filter(batch -> batch.inDoubt == inDoubt)
+                .map(batch -> batch.numbers);
     }
 
-    /** Throws away what was added and not sent. */
+    private static long[] sorted(Stream<long[]> numbers) {
+        return numbers.flatMapToLong(Arrays::stream).sorted().toArray();
+    }
+
+    /** Throws away what was added and not acknowledged. */
     @Override
     public void close() {
-        open.values().forEach(RecordBatchBuilder::close);
-        open.clear();
+        Arrays.stream(open).filter(Objects::nonNull).forEach(batch -> batch.builder.close());
+        Arrays.fill(open, null);
+        pipeline.close();
     }
 }

@@ -96,6 +96,12 @@ public final class Topics {
         });
     }
 
+    /** False only if the cluster says that it has no such topic. */
+    public boolean exists(String name) {
+        return client.retrying(() -> client.metadata(List.of(name), false)).topics().stream()
+                .noneMatch(topic -> topic.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+    }
+
     /** Whether the brokers use this topic themselves; false if it does not exist. */
     public boolean isInternal(String name) {
         return client.retrying(() -> client.metadata(List.of(name), false)).topics().stream()

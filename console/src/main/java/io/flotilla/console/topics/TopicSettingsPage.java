@@ -5,10 +5,12 @@ import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.SettingUnits;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Part;
+import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import java.util.Comparator;
@@ -74,6 +76,14 @@ public final class TopicSettingsPage {
                 known == null ? "" : known.property().allowed()));
     }
 
+    private static String plain(String name, String value) {
+        try {
+            return SettingUnits.plain(name, value);
+        } catch (IllegalArgumentException e) {
+            throw Refusal.badInput(e.getMessage() + ".");
+        }
+    }
+
     private static Response change(Visit visit) {
         String topic = visit.text("topic");
         String name = visit.text("name");
@@ -81,7 +91,7 @@ public final class TopicSettingsPage {
         boolean reset = !visit.text("reset").isEmpty();
         Configs.Change change = reset
                 ? new Configs.Change(Map.of(), List.of(name))
-                : new Configs.Change(Map.of(name, value), List.of());
+                : new Configs.Change(Map.of(name, plain(name, value)), List.of());
         new Configs(visit.client()).alter(Configs.Resource.TOPIC, topic, change);
         return visit.done(
                 Links.topic(topic) + "/settings",

@@ -62,6 +62,12 @@ public record Command(List<String> words, Path directory, String input, Duration
     /** For this program in its directory. Brokers that it starts through {@code bin/flotilla} get {@link #SHORT_LIVED_JVM}. */
     ProcessBuilder builder() {
         ProcessBuilder builder = new ProcessBuilder(words).directory(directory.toFile());
+        // The user's own profiles must not choose a test's cluster.
+        builder.environment().remove("FLOTILLA_PROFILE");
+        builder.environment()
+                .put(
+                        "XDG_CONFIG_HOME",
+                        Path.of("target", "config").toAbsolutePath().toString());
         builder.environment().putIfAbsent("FLOTILLA_OPTS", SHORT_LIVED_JVM);
         return builder;
     }

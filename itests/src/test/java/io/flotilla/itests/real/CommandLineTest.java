@@ -272,6 +272,7 @@ class CommandLineTest {
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .directory(dir.toFile());
+        builder.environment().put("XDG_CONFIG_HOME", dir.resolve("config").toString());
         builder.environment().put("FLOTILLA_BOOTSTRAP", bootstrap());
         builder.environment().putIfAbsent("FLOTILLA_OPTS", Command.SHORT_LIVED_JVM);
         Process process = builder.start();

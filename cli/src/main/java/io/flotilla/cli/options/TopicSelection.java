@@ -1,0 +1,116 @@
+package io.flotilla.cli.options;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.MetadataResponse;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The topics of a command: by name, or by regular expressions. */
+@NullMarked
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class TopicSelection {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics' names.")
+    private List<String> names;
+
+    @Option(
+            names = "--regex",
+            description = "Each TOPIC is a regular expression for whole names. It matches the topics that exist now,"
+                    + " except internal ones.")
+    private boolean regex;
+
+    /** Whether the user gave one name, and so expects no list. */
+    public boolean isSingle() {
+        return !regex && names.size() == 1;
+    }
+
+    /** Returns the names, each once. Fails if patterns match nothing. */
+    public List<String> resolve(KafkaClient client) {
+        if (!regex) {
+            requireNames(spec, names);
+            return names.stream().distinct().toList();
+        }
+        List<Pattern> patterns = names.stream().map(this::compile).toList();
+        List<String> matches = new Topics(client)
+                .list().stream()
+                        .filter(topic -> !topic.isInternal())
+                        .map(MetadataResponse.Topic::name)
+                        .filter(name -> patterns.stream().anyMatch(pattern -> pattern.matches(name)))
+                        .toList();
+        if (matches.isEmpty()) {
+            throw new CommandException("no topic matches " + String.join(" or ", names)
+                    + "; a pattern must match the whole name, as in 'orders.*'");
+        }
+        return matches;
+    }
+
+    private Pattern compile(String pattern) {
+        try {
+            return Pattern.compile(pattern);
+        } catch (PatternSyntaxException e) {
+            throw new ParameterException(
+                    spec.commandLine(), "'" + pattern + "' is not a valid regular expression: " + e.getDescription());
+        }
+    }
+
+    /** Refuses a setting that has lost its option, before the command changes the topics in front of it. */
+    public static void requireNames(CommandSpec command, List<String> names) {
+        for (String name : names.subList(1, names.size())) {
+            new Usage(command)
+                    .require(!name.contains("="), "'" + name + "' is not a topic; each setting needs its own --config");
+        }
+    }
+
+    /**
+     * Returns whether a destructive command may go on. Patterns need {@code --yes}; without it, this lists their matches.
+     *
+     * @param verb what the command does, such as {@code delete}
+     */
+    public boolean confirm(List<String> topics, boolean yes, String verb) {
+        if (!regex || yes) {
+            return true;
+        }
+        topics.forEach(spec.commandLine().getOut()::println);
+        spec.commandLine()
+                .getErr()
+                .println("Nothing was changed. Add --yes to " + verb + " " + Amounts.count(topics.size(), "topic")
+                        + ".");
+        return false;
+    }
+
+    /** Runs an action for each topic. If the cluster refuses some, it tries the others, and fails at the end. */
+    public static void forEach(CommandSpec command, List<String> topics, Consumer<String> action) {
+        PrintWriter err = command.commandLine().getErr();
+        List<String> failed = new ArrayList<>();
+        for (String topic : topics) {
+            try {
+                action.accept(topic);
+            } catch (ClientException e) {
+                if (topics.size() == 1 || e.isAuthenticationFailure()) {
+                    throw e;
+                }
+                String.valueOf(e.getMessage()).lines().forEach(line -> err.println("flotilla: " + line));
+                failed.add(topic);
+            }
+        }
+        if (!failed.isEmpty()) {
+            throw new CommandException(
+                    failed.size() + " of " + topics.size() + " topics failed: " + String.join(", ", failed));
+        }
+    }
+}

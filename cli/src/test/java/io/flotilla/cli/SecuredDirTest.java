@@ -1,0 +1,50 @@
+package io.flotilla.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.Broker;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.cli.local.ClusterPlan;
+import io.flotilla.testing.Await;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code --dir} logs in to a secured local cluster. */
+@Tag("full")
+class SecuredDirTest extends CommandFixture {
+    @Test
+    void commandsActAsTheSuperUser(@TempDir Path dir) throws Exception {
+        Map<String, String> settings = Map.of("metrics.listener", "127.0.0.1:" + freePort(), "console.listener", "");
+        new ClusterPlan(dir, 1, freePort(), true, settings).create();
+        Broker broker = Broker.start(BrokerConfig.load(dir.resolve("broker-1/server.properties"), Map.of()));
+        try {
+            broker.ready().get(60, TimeUnit.SECONDS);
+            // The first user appears moments after the broker is ready.
+            Await.until("a login", () -> flotilla("user", "list", "--dir", dir.toString()) == 0);
+            assertThat(out()).contains("admin");
+            assertThat(flotilla("mirror", "list", "--dir", dir.toString()))
+                    .as(this::err)
+                    .isZero();
+            assertThat(flotilla("cluster", "--dir", dir.toString(), "config", "get"))
+                    .as(this::err)
+                    .isZero();
+            assertThat(flotilla("schema", "list", "--dir", dir.toString())).isEqualTo(1);
+            assertThat(err()).contains("this cluster has no schema registry");
+        } finally {
+            broker.shutdown();
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
