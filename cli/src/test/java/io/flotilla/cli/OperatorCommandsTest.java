@@ -82,7 +82,7 @@ class OperatorCommandsTest extends CommandFixture {
                 "Broker 3 (" + addresses.get(2) + ") is down",
                 "Under-replicated: 6 partitions and the cluster metadata",
                 "add a broker first");
-        prints(3, "cluster health --can-stop 2", "Do not stop broker 2 now: 7 partitions");
+        prints(3, "cluster health --can-stop 2", "Do not stop broker 2 now: 6 partitions and the cluster metadata");
         JsonNode health = json(3, "cluster health");
         assertThat(health.get("status").asText()).isEqualTo("degraded");
         assertThat(health.get("canStop")).isEmpty();

@@ -101,7 +101,7 @@ final class HealthCommand implements Callable<Integer> {
         } else {
             out().printf(
                             "Do not stop broker %d now: %s would have too few in-sync replicas (%s)%n",
-                            broker, Amounts.count(check.partitions().size(), "partition"), some(check.partitions()));
+                            broker, state.count(check.partitions()), some(check.partitions()));
         }
         return check.safe() ? 0 : DEGRADED;
     }

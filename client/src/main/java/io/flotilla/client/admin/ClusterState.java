@@ -1,5 +1,6 @@
 package io.flotilla.client.admin;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -73,6 +74,15 @@ public record ClusterState(
         public List<Integer> target() {
             return replicas.stream().filter(id -> !removing.contains(id)).toList();
         }
+    }
+
+    /** Counts groups in words. The metadata is in no count of partitions that a user sees, so it is named instead. */
+    public String count(List<String> groups) {
+        if (!groups.contains(metadata.name())) {
+            return Amounts.count(groups.size(), "partition");
+        }
+        return (groups.size() == 1 ? "" : Amounts.count(groups.size() - 1, "partition") + " and ")
+                + "the cluster metadata";
     }
 
     /** The metadata's group, then all partitions. */

@@ -5,6 +5,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.FetchedBatches;
 import io.flotilla.client.records.Fetcher;
+import io.flotilla.client.topics.StoreOutage;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareAcknowledgeRequest.AcknowledgementBatch;
@@ -15,6 +16,7 @@ import io.flotilla.wire.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -88,7 +90,8 @@ final class ShareSession {
             fetched.forEach((name, partition) -> client.check(
                     partition.errorCode(),
                     "reading " + name,
-                    partition.errorMessage(),
+                    Optional.ofNullable(StoreOutage.behind(partition.errorCode(), client, directory, name))
+                            .orElse(partition.errorMessage()),
                     Operation.READ.onTopic(name.topic())));
         }
     }

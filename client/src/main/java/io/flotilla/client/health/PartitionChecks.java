@@ -38,18 +38,13 @@ final class PartitionChecks {
                         metadata,
                         about(Kind.LEADERLESS, "No leader", leaderless),
                         about(Kind.BELOW_MIN_IN_SYNC, "Fewer in-sync replicas than min.insync.replicas", belowMinimum),
-                        underReplicated(underReplicated, cluster.metadata().name()))
+                        underReplicated.isEmpty()
+                                ? Stream.<Finding>empty()
+                                : Stream.of(new Finding(
+                                        Kind.UNDER_REPLICATED,
+                                        "Under-replicated: " + cluster.count(underReplicated),
+                                        underReplicated)))
                 .flatMap(Function.identity());
-    }
-
-    /** The metadata is in no count of partitions that a user sees, so it is named instead of counted. */
-    private static Stream<Finding> underReplicated(List<String> groups, String metadata) {
-        if (!groups.contains(metadata)) {
-            return about(Kind.UNDER_REPLICATED, "Under-replicated", groups);
-        }
-        String partitions = groups.size() == 1 ? "" : Amounts.count(groups.size() - 1, "partition") + " and ";
-        return Stream.of(
-                new Finding(Kind.UNDER_REPLICATED, "Under-replicated: " + partitions + "the cluster metadata", groups));
     }
 
     private static boolean isLed(Partition partition) {

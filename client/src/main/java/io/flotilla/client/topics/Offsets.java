@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Finds offsets in partitions, with one request to each leader. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
@@ -93,7 +94,7 @@ public final class Offsets {
             try {
                 ListOffsetsResponse response = ask(leader, led, timestamp, isolation);
                 collect(response, offsets);
-                forEachFailure(response, failed);
+                forEachFailure(response, timestamp >= 0 ? directory : null, failed);
             } catch (ClientException e) {
                 if (!e.retriable()) {
                     throw e;
@@ -108,9 +109,10 @@ public final class Offsets {
             Collection<TopicPartition> partitions, long timestamp, Isolation isolation) {
         return client.retrying(() -> {
             SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
-            TopicDirectory.covering(client, partitions).byLeader(partitions).forEach((leader, led) -> {
+            TopicDirectory directory = TopicDirectory.covering(client, partitions);
+            directory.byLeader(partitions).forEach((leader, led) -> {
                 ListOffsetsResponse response = ask(leader, led, timestamp, isolation);
-                check(response);
+                check(response, directory);
                 collect(response, offsets);
             });
             return offsets;
@@ -130,25 +132,39 @@ public final class Offsets {
         return client.call(leader, request, ListOffsetsResponse.class);
     }
 
-    private void check(ListOffsetsResponse response) {
+    private void check(ListOffsetsResponse response, TopicDirectory directory) {
         for (ListOffsetsResponse.Topic topic : response.topics()) {
             for (ListOffsetsResponse.Partition partition : topic.partitions()) {
                 client.check(
                         partition.errorCode(),
                         "asking for offsets of " + topic.name() + "-" + partition.partitionIndex(),
-                        null,
+                        StoreOutage.behind(
+                                partition.errorCode(),
+                                client,
+                                directory,
+                                new TopicPartition(topic.name(), partition.partitionIndex())),
                         Operation.DESCRIBE.onTopic(topic.name()));
             }
         }
     }
 
-    private static void forEachFailure(
-            ListOffsetsResponse response, BiConsumer<TopicPartition, ClientException> failed) {
+    /** @param searched null unless it is a search by time, the only look-up that may need the object store */
+    private void forEachFailure(
+            ListOffsetsResponse response,
+            @Nullable TopicDirectory searched,
+            BiConsumer<TopicPartition, ClientException> failed) {
         for (ListOffsetsResponse.Topic topic : response.topics()) {
             for (ListOffsetsResponse.Partition answer : topic.partitions()) {
                 TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
                 try {
-                    ClientException.check(answer.errorCode(), "asking for offsets of " + partition, null);
+                    String outage = searched == null
+                            ? null
+                            : StoreOutage.behind(answer.errorCode(), client, searched, partition);
+                    client.check(
+                            answer.errorCode(),
+                            "asking for offsets of " + partition,
+                            outage,
+                            Operation.DESCRIBE.onTopic(topic.name()));
                 } catch (ClientException e) {
                     failed.accept(partition, e);
                 }

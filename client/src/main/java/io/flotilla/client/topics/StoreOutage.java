@@ -3,12 +3,14 @@ package io.flotilla.client.topics;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ public final class StoreOutage {
             }
             int leader = directory.leader(partition);
             String where = "offsets below %d of %s are in the object store, ".formatted(localStart, partition);
-            String reason = reason(client, leader);
+            String reason = reason(client, leader, directory.id(partition.topic()));
             return Optional.of(where
                     + (reason == null
                             ? "which has not delivered them to broker %d; `flotilla cluster health` shows an administrator whether it is down"
@@ -55,8 +57,27 @@ public final class StoreOutage {
         }
     }
 
+    /**
+     * Explains a storage error of a read whose offset is unknown: a search by time, or a share group's.
+     *
+     * @return null unless that is the error, the topic is tiered, and its leader tells the user that it cannot use the store
+     */
+    public static @Nullable String behind(
+            short error, KafkaClient client, TopicDirectory directory, TopicPartition partition) {
+        if (error != ErrorCode.KAFKA_STORAGE_ERROR.code()) {
+            return null;
+        }
+        int leader = directory.leader(partition);
+        try {
+            String reason = reason(client, leader, directory.id(partition.topic()));
+            return reason == null ? null : "broker " + leader + " cannot use the object store: " + reason;
+        } catch (ClientException e) {
+            return null;
+        }
+    }
+
     /** Asks for the user's rights first, which leaves no denial in the audit log. */
-    private static @Nullable String reason(KafkaClient client, int broker) {
+    private static @Nullable String reason(KafkaClient client, int broker, UUID topic) {
         DescribeClusterRequest rights = DescribeClusterRequest.builder()
                 .includeClusterAuthorizedOperations(true)
                 .build();
@@ -64,7 +85,8 @@ public final class StoreOutage {
                 == 0) {
             return null;
         }
-        return client.call(broker, new DescribeRemoteRequest(List.of()), DescribeRemoteResponse.class)
-                .problem();
+        DescribeRemoteResponse store =
+                client.call(broker, new DescribeRemoteRequest(List.of(topic)), DescribeRemoteResponse.class);
+        return store.partitions().isEmpty() ? null : store.problem();
     }
 }

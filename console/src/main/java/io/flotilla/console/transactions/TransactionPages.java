@@ -2,6 +2,7 @@ package io.flotilla.console.transactions;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.client.Right;
 import io.flotilla.client.admin.Transactions;
 import io.flotilla.client.admin.Transactions.Transaction;
 import io.flotilla.console.web.Links;
@@ -56,7 +57,7 @@ public final class TransactionPages {
     private static Response preview(Visit visit) {
         Transaction transaction = ongoing(visit);
         if (!visit.may().onTransactionalId(Operation.WRITE, transaction.id())) {
-            throw Refusal.denied("You need the right WRITE on transactional id " + transaction.id() + ".");
+            throw Refusal.denied(visit.may().lack(Right.Operation.WRITE.onTransactionalId(transaction.id())));
         }
         return visit.page("transactions/abort", transaction);
     }

@@ -2,6 +2,7 @@ package io.flotilla.console.web;
 
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
@@ -85,34 +86,42 @@ public final class Rights {
 
     /** Ends the request, without asking the broker for what it would deny, unless the user has this right on the cluster. */
     public void requireOnCluster(Operation operation) {
-        require(onCluster(operation), operation, "the cluster");
+        require(onCluster(operation), named(operation).onCluster());
     }
 
     /** Like {@link #requireOnCluster}, for a topic. */
     public void requireOnTopic(Operation operation, String topic) {
-        require(onTopic(operation, topic), operation, "topic " + topic);
+        require(onTopic(operation, topic), named(operation).onTopic(topic));
     }
 
     /** Loads a part of a page only if the user has this right on the cluster. */
     public <T> Part<T> loadWithCluster(Operation operation, Supplier<T> loader) {
-        return onCluster(operation) ? Part.load(loader) : new Part<>(null, lack(operation, "the cluster"), true);
+        return onCluster(operation)
+                ? Part.load(loader)
+                : new Part<>(null, lack(named(operation).onCluster()), true);
     }
 
     /** Like {@link #loadWithCluster}, for a topic. */
     public <T> Part<T> loadWithTopic(Operation operation, String topic, Supplier<T> loader) {
         return onTopic(operation, topic)
                 ? Part.load(loader)
-                : new Part<>(null, lack(operation, "topic " + topic), true);
+                : new Part<>(null, lack(named(operation).onTopic(topic)), true);
     }
 
-    private static void require(boolean given, Operation operation, String resource) {
+    private void require(boolean given, Right right) {
         if (!given) {
-            throw Refusal.denied(lack(operation, resource));
+            throw Refusal.denied(lack(right));
         }
     }
 
-    private static String lack(Operation operation, String resource) {
-        return "You need the right " + operation + " on " + resource + ".";
+    /** Says in a sentence that the user lacks a right, and which command grants it. */
+    public String lack(Right right) {
+        return Formats.sentence(
+                right.lackedBy(visit.user().isEmpty() ? visit.client().user() : visit.user()));
+    }
+
+    private static Right.Operation named(Operation operation) {
+        return Right.Operation.valueOf(operation.name());
     }
 
     private static boolean allows(int operations, Operation operation) {
