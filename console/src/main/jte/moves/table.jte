@@ -11,7 +11,7 @@
       <td class="wrap">@template.moves.name(topic = move.topic(), partition = move.partition())</td>
       <td data-label="From broker">${Formats.list(move.removing())}</td>
       <td data-label="To broker">${Formats.list(move.adding())}</td>
-      <td data-label="Progress">
+      <td data-label="Progress" class="whole">
         <progress aria-label="Copied" max="${Math.max(1, move.bytesTotal())}" value="${move.bytesDone()}"></progress>
         <span class="muted">${Formats.bytes(move.bytesDone())} of ${Formats.bytes(move.bytesTotal())}</span>
       </td>

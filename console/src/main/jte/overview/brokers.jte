@@ -22,7 +22,7 @@
         <td data-label="Leaders" class="num">${Formats.number(broker.leaders())}</td>
         <td data-label="Replicas" class="num">${Formats.number(broker.replicas())}</td>
         <td data-label="Data" class="num">${Formats.bytes(broker.dataBytes())}</td>
-        <td data-label="Disk">
+        <td data-label="Disk" class="whole">
           @if(broker.totalBytes() > 0)
             <progress class="${broker.diskTone()}" aria-label="Used disk space" max="${broker.totalBytes()}" value="${broker.totalBytes() - broker.freeBytes()}"></progress>
             <span class="muted">${Formats.bytes(broker.freeBytes())} free</span>

@@ -51,14 +51,22 @@ class ConsoleScreenshotsTest {
 
     /** The queries that pages need, by path or by its first segment. */
     private static final Map<String, String> QUERIES = Map.of(
-            "/group", "?id=billing&to=start",
-            "/transaction", "?id=checkout",
-            "/schema", "?subject=orders-value",
-            "/users/delete", "?name=bob",
-            "/quotas/delete", "?user=bob&key=producer_byte_rate",
+            "/group",
+            "?id=billing&to=start",
+            "/transaction",
+            "?id=checkout",
+            "/schema",
+            "?subject=orders-value",
+            "/users/delete",
+            "?name=bob",
+            "/quotas/delete",
+            "?user=bob&key=producer_byte_rate",
             "/acls/delete",
-                    "?principal=User:bob&permission=allow&operation=READ&type=TOPIC&name=orders&pattern=literal&host=*",
-            "/topics/{topic}/partitions/{partition}/move", "?to=1,2,4");
+            "?principal=User:bob&permission=allow&operation=READ&type=TOPIC&name=orders&pattern=literal&host=*",
+            "/topics/{topic}/partitions/{partition}/move",
+            "?to=1,2,4",
+            "/topics/{topic}/records/download",
+            "?as=csv");
 
     /** Pages that look different for these parameters. */
     private static final List<String> VARIANTS = List.of(
@@ -81,7 +89,7 @@ class ConsoleScreenshotsTest {
     @BeforeAll
     static void start() throws Exception {
         browser = new Browser();
-        screenshots = new Screenshots(browser, TestDirectory.empty("screenshots"));
+        screenshots = new Screenshots(browser, Path.of("target", "screenshots"));
         Path dir = TestDirectory.empty("console-screenshots");
         store = Files.createDirectory(dir.resolve("store"));
         int[] ports = FreePorts.find(2);

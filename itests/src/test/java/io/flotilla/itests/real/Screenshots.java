@@ -45,9 +45,13 @@ final class Screenshots {
     /** A size in pixels. A contact sheet has {@code columns} by {@code rows} pictures, each smaller by the factor {@code shrink}. */
     private record Screen(String name, int width, int height, int columns, int rows, int shrink) {}
 
-    Screenshots(Browser browser, Path dir) {
+    /** Empties the directory. */
+    Screenshots(Browser browser, Path dir) throws IOException {
+        if (Files.exists(dir)) {
+            TestDirectory.delete(dir);
+        }
         this.driver = (ChromeDriver) browser.driver();
-        this.dir = dir;
+        this.dir = Files.createDirectories(dir);
         driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", COLLECT_ERRORS));
     }
 
