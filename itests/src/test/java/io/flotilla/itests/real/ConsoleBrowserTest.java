@@ -195,8 +195,9 @@ class ConsoleBrowserTest {
             browser.open(console + "/users");
             assertThat(browser.text()).contains("You may not see the users").doesNotContain("Create user");
             browser.open(console + "/topics/weather/records");
-            assertThat(browser.text()).contains("weather-0");
-            browser.click("Produce");
+            browser.find("#records summary").click();
+            assertThat(browser.text()).contains("weather-0", "Copy value").doesNotContain("Produce", "Republish");
+            browser.open(console + "/topics/weather/records/new");
             browser.type("value", "forged");
             browser.click("Produce");
             browser.awaitText("AUTHORIZATION_FAILED");

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -193,9 +194,8 @@ class RecordsBrowserTest {
 
     @Test
     void namesAnAbsentObjectStore() throws Exception {
-        clients.createTopic(
+        createTopic(
                 "history",
-                1,
                 Map.of("segment.bytes", "20000", "remote.storage.enable", "true", "local.retention.ms", "1"));
         TopicPartition partition = new TopicPartition("history", 0);
         for (int i = 0; i < 10; i++) {
@@ -228,7 +228,14 @@ class RecordsBrowserTest {
     }
 
     private static void createTopic(String name) throws Exception {
-        clients.createTopic(name, 1, Map.of("retention.ms", "-1"));
+        createTopic(name, Map.of("retention.ms", "-1"));
+    }
+
+    private static void createTopic(String name, Map<String, String> settings) throws Exception {
+        try (Admin admin = clients.admin()) {
+            Clients.get(admin.createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(settings)))
+                    .all());
+        }
     }
 
     private static List<String> downloaded(String name) throws IOException {
