@@ -69,6 +69,8 @@ class ConsoleHttpTest {
                 .isEqualTo(303);
         awaitPage("/topics/orders/partitions/0", "orders-0 is led by broker 1");
         awaitPage("/topics/orders/settings", "2 days");
+        visitor.submit("/topics/orders/settings", "name=retention.ms&value=3d");
+        awaitPage("/topics/orders/settings", "259200000");
         visitor.submit("/topics/orders/settings", "name=retention.ms&reset=yes");
         awaitPage("/topics/orders/settings", "7 days");
 
