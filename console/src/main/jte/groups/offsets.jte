@@ -38,7 +38,7 @@
           @for(Group.Progress progress : paging.items())
             !{TopicPartition partition = progress.partition();}
             <tr>
-              <td class="wrap"><a href="${Links.partition(partition.topic(), partition.partition())}">${partition.toString()}</a></td>
+              <td class="wrap">@template.ui.partition(visit = visit, partition = partition)</td>
               <td class="num">
                 @if(progress.offset() == null)–@else
                   <a href="${Links.topic(partition.topic())}/records?from=offset&amp;at=${progress.offset()}&amp;partition=${partition.partition()}" title="The records that the group reads next">${Formats.number(progress.offset())}</a>

@@ -19,7 +19,7 @@
   @if(link.problem() != null)<p class="notice warn">@template.ui.prose(text = Formats.sentence(link.problem()))</p>@endif
   @for(MirrorLink.Trouble trouble : troubles.stream().limit(MirrorsPage.MAX_LISTED).toList())
     <p class="notice ${MirrorsPage.tone(trouble.state())}">
-      @template.ui.partitions(partitions = trouble.partitions())
+      @template.ui.partitions(visit = visit, partitions = trouble.partitions())
       @template.ui.prose(text = trouble.text())
     </p>
   @endfor

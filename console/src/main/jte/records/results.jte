@@ -14,7 +14,7 @@
       @if(!listing.leaderless().isEmpty())
         !{var leaderless = listing.leaderless();}
         No leader answered in time for ${leaderless.size() == 1 ? "partition" : "partitions"}
-        @for(int partition : leaderless)<a href="${Links.partition(topic, partition)}">${partition}</a>${partition == leaderless.get(leaderless.size() - 1) ? "." : ","} @endfor
+        @for(int partition : leaderless)@template.ui.partition(visit = visit, partition = new io.flotilla.client.TopicPartition(topic, partition), label = String.valueOf(partition))${partition == leaderless.get(leaderless.size() - 1) ? "." : ","} @endfor
       @endif
       @for(String cause : listing.causes().stream().limit(3).toList())@template.ui.prose(text = cause) @endfor
       @if(listing.causes().size() > 3)${Formats.count(listing.causes().size() - 3, "more partition")} failed.@endif

@@ -24,7 +24,7 @@
               <td><span class="badge info">${transaction.state()}</span></td>
               <td class="num">${transaction.startTimeMs() < 0 ? "–" : Amounts.duration(Duration.ofMillis(Math.max(0, now - transaction.startTimeMs())))}</td>
               <td class="num wide-only">${Amounts.duration(Duration.ofMillis(transaction.timeoutMs()))}</td>
-              <td class="wrap wide-only">@template.ui.partitions(partitions = transaction.partitions())</td>
+              <td class="wrap wide-only">@template.ui.partitions(visit = visit, partitions = transaction.partitions())</td>
               <td class="num wide-only">${transaction.producerId()}</td>
               <td class="num wide-only">${transaction.producerEpoch()}</td>
             </tr>

@@ -27,7 +27,7 @@
           This id has no open transaction, and holds back no consumer.
         @else
           ${model.state().equals(Transactions.ONGOING) ? "The transaction is open in" : "The transaction is decided. Its coordinator still has to write a marker to"}
-          ${Formats.count(model.partitions().size(), "partition")}: @template.ui.partitions(partitions = model.partitions())
+          ${Formats.count(model.partitions().size(), "partition")}: @template.ui.partitions(visit = visit, partitions = model.partitions())
         @endif
       </p></section>
     </div>

@@ -4,6 +4,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeGroupsRequest;
@@ -54,7 +55,8 @@ public final class Rights {
     public boolean onTopic(Operation operation, String topic) {
         List<MetadataRequest.Topic> asked =
                 List.of(MetadataRequest.Topic.builder().name(topic).build());
-        return allows(operations("topic " + topic, () -> topics(asked).get(0).topicAuthorizedOperations()), operation);
+        return allows(
+                operations("topic " + topic, () -> operationsOf(topics(asked).get(0))), operation);
     }
 
     /** Looks the topic up in the list of all topics, which is loaded once. False for a topic that does not exist. */
@@ -160,6 +162,10 @@ public final class Rights {
                 .includeTopicAuthorizedOperations(true)
                 .build();
         return visit.client().call(request, MetadataResponse.class).topics();
+    }
+
+    private static int operationsOf(MetadataResponse.Topic topic) {
+        return topic.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code() ? 0 : topic.topicAuthorizedOperations();
     }
 
     private static int clusterOperations(KafkaClient client) {
