@@ -199,7 +199,7 @@ final class DefinitionsReader {
                 limits.put(key, limit(key, value));
             } else if (QuotaTarget.TYPES.contains(key)) {
                 parts.add(new Entity(key, value.text()));
-            } else if (value.text().equals("true")) {
+            } else if (SettingValues.isTrue(value.text())) {
                 parts.add(new Entity(key.substring("default-".length()), null));
             } else {
                 throw value.error(key + " must be true, or left out");

@@ -83,6 +83,7 @@ class DefinitionsFileTest {
         assertThat(read("\ufeff" + SAMPLE.replace("\n", "\r\n"))).isEqualTo(file);
         assertThat(read(("\ufeff" + SAMPLE).getBytes(StandardCharsets.UTF_16LE)))
                 .isEqualTo(file);
+        assertThat(read(SAMPLE.replace("true", "True"))).isEqualTo(file);
         assertThat(read("---\n" + SAMPLE.replace("\n", "  \n").strip())).isEqualTo(file);
         assertThatThrownBy(() -> read(SAMPLE.getBytes(StandardCharsets.ISO_8859_1)))
                 .hasMessageContaining("not UTF-8");
