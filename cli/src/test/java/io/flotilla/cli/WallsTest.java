@@ -38,7 +38,20 @@ import org.junit.jupiter.api.Test;
 class WallsTest {
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES = List.of(
-            "wire", "raft", "log", "s3", "broker", "client", "console", "cli", "testkit", "sim", "itests", "bench");
+            "wire",
+            "raft",
+            "log",
+            "s3",
+            "broker",
+            "schemas",
+            "client",
+            "console",
+            "registry",
+            "cli",
+            "testkit",
+            "sim",
+            "itests",
+            "bench");
 
     /** The real adapters of the ports, which are there to ask the operating system. */
     private static final DescribedPredicate<JavaClass> ADAPTERS = resideInAnyPackage(

@@ -1,8 +1,10 @@
 package io.flotilla.broker.env;
 
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 
@@ -19,7 +21,7 @@ public final class LogBursts {
     static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Clock clock;
-    private final Map<Kind, Burst> bursts = new LinkedHashMap<>();
+    private final Map<Kind, Burst> bursts = new ConcurrentSkipListMap<>(Comparator.comparing(Kind::summary));
 
     /**
      * One kind of line.
@@ -28,30 +30,31 @@ public final class LogBursts {
      */
     public record Kind(Logger logger, String summary) {}
 
+    /** Every line is either listed or counted; a race can only list one more, or bring a summary forward. */
     private static final class Burst {
-        int listed;
-        int unlisted;
-        long firstUnlistedNanos;
-        long lastNanos;
+        final AtomicInteger listed = new AtomicInteger();
+        final AtomicInteger unlisted = new AtomicInteger();
+        volatile long firstUnlistedNanos;
+        volatile long lastNanos;
     }
 
     public LogBursts(Clock clock) {
         this.clock = clock;
     }
 
-    public synchronized void log(Kind kind, String text, Object... arguments) {
+    public void log(Kind kind, String text, Object... arguments) {
         long now = clock.nanoTime();
         Burst burst = bursts.computeIfAbsent(kind, first -> new Burst());
         if (now - burst.lastNanos >= QUIET_NANOS) {
-            burst.listed = 0;
+            burst.listed.set(0);
         }
         burst.lastNanos = now;
-        if (burst.listed < MAX_LINES) {
-            burst.listed++;
+        if (burst.listed.get() < MAX_LINES) {
+            burst.listed.incrementAndGet();
             kind.logger().info(text, arguments);
             return;
         }
-        if (burst.unlisted++ == 0) {
+        if (burst.unlisted.getAndIncrement() == 0) {
             burst.firstUnlistedNanos = now;
         }
         kind.logger().debug(text, arguments);
@@ -67,12 +70,11 @@ public final class LogBursts {
         summarize(0);
     }
 
-    private synchronized void summarize(long minAgeNanos) {
+    private void summarize(long minAgeNanos) {
         long now = clock.nanoTime();
         bursts.forEach((kind, burst) -> {
-            if (burst.unlisted > 0 && now - burst.firstUnlistedNanos >= minAgeNanos) {
-                kind.logger().info(kind.summary() + "; DEBUG lists them", burst.unlisted);
-                burst.unlisted = 0;
+            if (burst.unlisted.get() > 0 && now - burst.firstUnlistedNanos >= minAgeNanos) {
+                kind.logger().info(kind.summary() + "; DEBUG lists them", burst.unlisted.getAndSet(0));
             }
         });
     }

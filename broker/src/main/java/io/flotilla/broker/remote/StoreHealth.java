@@ -2,6 +2,7 @@ package io.flotilla.broker.remote;
 
 import io.flotilla.broker.env.Clock;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,9 +18,9 @@ public final class StoreHealth {
     private volatile @Nullable String problem;
 
     /** Whether the last line says that the store is down. */
-    private boolean loggedOutage;
+    private final AtomicBoolean loggedOutage = new AtomicBoolean();
 
-    private long loggedNanos;
+    private volatile long loggedNanos;
 
     public StoreHealth(Clock clock) {
         this.clock = clock;
@@ -31,20 +32,18 @@ public final class StoreHealth {
         return problem;
     }
 
-    public synchronized void failed(String reason) {
+    public void failed(String reason) {
         problem = reason;
         long now = clock.nanoTime();
-        if (!loggedOutage && now - loggedNanos >= PAUSE_NANOS) {
-            loggedOutage = true;
+        if (now - loggedNanos >= PAUSE_NANOS && loggedOutage.compareAndSet(false, true)) {
             loggedNanos = now;
             LOG.warn("Cannot use the object store; uploads and reads of tiered records wait: {}", reason);
         }
     }
 
-    public synchronized void succeeded() {
+    public void succeeded() {
         problem = null;
-        if (loggedOutage) {
-            loggedOutage = false;
+        if (loggedOutage.compareAndSet(true, false)) {
             LOG.info(
                     "The object store is back after {} s",
                     TimeUnit.NANOSECONDS.toSeconds(clock.nanoTime() - loggedNanos));

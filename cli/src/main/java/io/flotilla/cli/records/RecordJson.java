@@ -167,8 +167,12 @@ final class RecordJson {
                 case "headers" -> headers = isNull ? List.of() : headers();
                 case "partition" -> partition = isNull ? null : (int) number(field, 0, Integer.MAX_VALUE);
                 case "timestamp" -> timestamp = isNull ? null : number(field, -1, Long.MAX_VALUE);
-                case "topic", "offset", "headerMap", "keyError", "valueError", "keyDecoded", "valueDecoded", "transaction" ->
+                case "topic", "offset", "headerMap", "keyError", "valueError", "keyDecoded", "valueDecoded" ->
                     parser.skipChildren();
+                case "transaction" ->
+                    require(
+                            isNull || parser.getText().equals("committed"),
+                            "its transaction is not known to be committed; download with \"Committed only\", or remove the field 'transaction'");
                 case "keySchema", "valueSchema" -> {
                     String part = field.replace("Schema", "");
                     require(

@@ -222,6 +222,11 @@ public final class FileObjectStore implements ObjectStore {
     }
 
     private ObjectStoreException unavailable(String verb, String what, IOException cause) {
+        try {
+            requireRoot();
+        } catch (ObjectStoreException missing) {
+            return missing;
+        }
         return cause instanceof ObjectStoreException known
                 ? known
                 : new ObjectStoreException(
