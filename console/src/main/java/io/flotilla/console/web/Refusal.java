@@ -48,7 +48,7 @@ public final class Refusal extends RuntimeException {
         return switch (status) {
             case 403 -> "Not allowed";
             case 404 -> "Not found";
-            case 503 -> "The cluster did not answer";
+            case 503 -> "Not available right now";
             default -> "That did not work";
         };
     }

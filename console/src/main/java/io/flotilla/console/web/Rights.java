@@ -5,6 +5,8 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
+import io.flotilla.wire.message.ConsumerGroupDescribeResponse;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeGroupsRequest;
@@ -13,11 +15,17 @@ import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeTransactionsResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.ShareGroupDescribeRequest;
+import io.flotilla.wire.message.ShareGroupDescribeResponse;
+import io.flotilla.wire.message.StreamsGroupDescribeRequest;
+import io.flotilla.wire.message.StreamsGroupDescribeResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +79,7 @@ public final class Rights {
         return all == null || all.values().stream().anyMatch(operations -> allows(operations, operation));
     }
 
-    /** Costs two requests, and a denial if the user may not describe the group. */
+    /** Costs up to five requests, and a denial if the user may not describe the group. */
     public boolean onGroup(Operation operation, String group) {
         return allows(operations("group " + group, () -> groupOperations(visit.client(), group)), operation);
     }
@@ -183,11 +191,40 @@ public final class Rights {
                 .authorizedOperations();
     }
 
+    /** Only the request for the group's type reports them. */
     private static int groupOperations(KafkaClient client, String group) {
-        DescribeGroupsRequest request = new DescribeGroupsRequest(List.of(group), true);
-        return client.call(client.coordinator(group), request, DescribeGroupsResponse.class)
-                .groups()
-                .get(0)
-                .authorizedOperations();
+        int coordinator = client.coordinator(group);
+        List<String> ids = List.of(group);
+        return Stream.<IntSupplier>of(
+                        () -> client.call(
+                                        coordinator, new DescribeGroupsRequest(ids, true), DescribeGroupsResponse.class)
+                                .groups()
+                                .get(0)
+                                .authorizedOperations(),
+                        () -> client.call(
+                                        coordinator,
+                                        new ConsumerGroupDescribeRequest(ids, true),
+                                        ConsumerGroupDescribeResponse.class)
+                                .groups()
+                                .get(0)
+                                .authorizedOperations(),
+                        () -> client.call(
+                                        coordinator,
+                                        new ShareGroupDescribeRequest(ids, true),
+                                        ShareGroupDescribeResponse.class)
+                                .groups()
+                                .get(0)
+                                .authorizedOperations(),
+                        () -> client.call(
+                                        coordinator,
+                                        new StreamsGroupDescribeRequest(ids, true),
+                                        StreamsGroupDescribeResponse.class)
+                                .groups()
+                                .get(0)
+                                .authorizedOperations())
+                .mapToInt(IntSupplier::getAsInt)
+                .filter(operations -> operations != UNKNOWN)
+                .findFirst()
+                .orElse(UNKNOWN);
     }
 }

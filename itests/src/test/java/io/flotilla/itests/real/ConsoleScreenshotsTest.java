@@ -66,7 +66,9 @@ class ConsoleScreenshotsTest {
             "/topics/{topic}/partitions/{partition}/move",
             "?to=1,2,4",
             "/topics/{topic}/records/download",
-            "?as=csv");
+            "?as=csv",
+            "/topics/{topic}/records/{partition}/{offset}/copy",
+            "?part=value");
 
     /** Pages that look different for these parameters. */
     private static final List<String> VARIANTS = List.of(

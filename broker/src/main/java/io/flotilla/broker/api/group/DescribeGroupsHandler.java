@@ -90,9 +90,8 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
                 DescribeGroupsResponse.Group.builder().groupId(id).groupState(DEAD);
         if (context.apiVersion() >= NOT_FOUND_SINCE) {
             missing.errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code()).errorMessage("Group " + id + " not found.");
-        }
-        if (request.includeAuthorizedOperations()) {
-            // Also with the error, since the name may be that of a group of another type.
+        } else if (request.includeAuthorizedOperations()) {
+            // Without an error, clients expect them.
             missing.authorizedOperations(context.permissions().operations(ResourceType.GROUP, id));
         }
         return missing.build();
