@@ -62,11 +62,11 @@
 @if(!link.omissions().isEmpty())
   <section class="card">
     <header><h2>Not copied by ${link.name()}</h2></header>
-    <div class="table"><table>
+    <div class="table"><table class="cards">
       <thead><tr><th>Kind</th><th>Name</th><th>Reason</th></tr></thead>
       <tbody>
       @for(var notice : link.omissions().stream().limit(MirrorsPage.MAX_LISTED).toList())
-        <tr><td>${notice.kind()}</td><td class="wrap">${notice.name()}</td><td class="wrap">${notice.reason()}</td></tr>
+        <tr><td>${notice.kind()}</td><td class="wrap" data-label="Name">${notice.name()}</td><td class="wrap" data-label="Reason">${notice.reason()}</td></tr>
       @endfor
       </tbody>
     </table></div>

@@ -30,10 +30,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users log in with certificates, and get only what their ACLs allow. The broker's own certificate names a super user. */
+@Tag("full")
 class ConsoleCertificateTest {
     private static final Pattern LINK = Pattern.compile("<a [^>]*href=\"(/[^\"#]*)");
     private static final Pattern ACTION = Pattern.compile("method=\"post\" action=\"([^\"?]*)");

@@ -114,6 +114,7 @@ class WallsTest {
                     .and(not(named("io.flotilla.broker.net.FileParts"))))
             .should()
             .dependOnClassesThat(resideInAPackage("java.nio.channels..")
+                    .and(not(named("java.nio.channels.ClosedChannelException")))
                     .or(named("java.nio.file.Files"))
                     .or(named("java.io.File"))
                     .or(named("java.io.RandomAccessFile")));

@@ -24,8 +24,12 @@ class MalformedMessageTest {
 
     private static final long HEAP_PER_READ = 64 << 10;
 
+    /** The default suite leaves out the versions between a message's lowest and highest. */
     static Stream<Versioned> all() {
-        return RandomMessages.all();
+        return RandomMessages.all()
+                .filter(message -> Boolean.getBoolean("flotilla.full")
+                        || message.version() == message.definition().versions().low()
+                        || message.version() == message.definition().versions().high());
     }
 
     @ParameterizedTest
@@ -73,7 +77,7 @@ class MalformedMessageTest {
         tryRead(message, bytes);
         long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(allocated)
-                .as("heap for %s", ByteBufUtil.hexDump(bytes))
+                .as(() -> "heap for " + ByteBufUtil.hexDump(bytes))
                 .isLessThan(HEAP_PER_READ + HEAP_PER_BYTE * bytes.length);
     }
 
