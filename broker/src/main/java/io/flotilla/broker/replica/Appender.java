@@ -186,6 +186,15 @@ final class Appender {
         return false;
     }
 
+    /** See {@link ReplicaWrites#expectRetry}. */
+    void expectRetry(long producerId, short epoch, int firstSequence, int lastSequence) {
+        ProducerState.Check check = log.producers().check(producerId, epoch, firstSequence, lastSequence);
+        if (check instanceof ProducerState.Check.Ok || check instanceof ProducerState.Check.NotTheFirst) {
+            strangers = strangers == null ? new Strangers() : strangers;
+            strangers.sentBack(replica.term(), producerId, firstSequence);
+        }
+    }
+
     /** Returns why the viewed batch does not fit its producer's transaction, or null. */
     private ProduceResult checkTransaction(ProducerState.Check sequence, VerificationGuard guard) {
         long producerId = view.producerId();

@@ -78,6 +78,16 @@ public final class ReplicaWrites {
     }
 
     /**
+     * Notes an idempotent producer's batch that got a retriable error before it reached this replica. Otherwise a new producer's next
+     * batch could be stored first, and the retry would be answered as a duplicate and lost.
+     */
+    public void expectRetry(long producerId, short epoch, int firstSequence, int lastSequence) {
+        if (replica.isElected()) {
+            appender.expectRetry(producerId, epoch, firstSequence, lastSequence);
+        }
+    }
+
+    /**
      * Appends a transaction marker unless {@link PartitionTransactions#checkMarker} refuses it, and reports its commit. Works even when
      * the disk is short of free space.
      */

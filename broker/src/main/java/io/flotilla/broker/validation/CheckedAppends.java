@@ -10,6 +10,7 @@ import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.BatchCheck;
+import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -138,6 +139,7 @@ public final class CheckedAppends {
             while (!queue.isEmpty()) {
                 postponed.increment();
                 Waiting waiting = queue.remove();
+                expectRetry(waiting.append());
                 refuse(waiting, retry(waiting.append().replica(), cause));
             }
         } else if (verdict instanceof BatchCheck.Rejected rejected) {
@@ -145,6 +147,19 @@ public final class CheckedAppends {
             refuse(queue.remove(), ProduceResult.rejected(rejected));
         } else {
             accept(queue.remove());
+        }
+    }
+
+    private static void expectRetry(Append append) {
+        RecordBatch batch =
+                new RecordBatch().wrap(append.batch(), append.batch().readerIndex());
+        if (batch.hasProducerId()) {
+            long producerId = batch.producerId();
+            short epoch = batch.producerEpoch();
+            int first = batch.baseSequence();
+            int last = batch.lastSequence();
+            Replica replica = append.replica();
+            replica.loop().execute(() -> replica.writes().expectRetry(producerId, epoch, first, last));
         }
     }
 

@@ -169,6 +169,21 @@ class CheckedAppendsTest {
     }
 
     @Test
+    void aNewProducersSecondBatchNeverOvertakesAFirstThatMustBeRetried() {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            var first = send(client, leader, Batches.of(7, 0, 0, "slow"));
+            verdicts.remove().completeExceptionally(new IllegalStateException("busy"));
+            assertThat(error(first)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+            assertThat(error(send(client, leader, Batches.of(7, 0, 1, "b")))).isNotEqualTo(ErrorCode.NONE);
+        }
+        var first = send(client, leader, Batches.of(7, 0, 0, "slow"));
+        var second = send(client, leader, Batches.of(7, 0, 1, "b"));
+        decide(BatchCheck.VALID);
+        assertThat(List.of(error(first), error(second))).containsOnly(ErrorCode.NONE);
+        assertThat(cluster.records(leader)).containsExactly("0:slow", "1:b");
+    }
+
+    @Test
     void aBrokerWithoutARegistryAcceptsNothing() {
         checks = new CheckedAppends(null, cluster.loop, metrics);
         var atLeader = send("a");

@@ -26,6 +26,11 @@ public final class Strangers {
 
     /** Whether a producer may begin with this batch; if not, it is to try again. */
     public boolean mayBegin(int term, long producerId, int firstSequence) {
+        return !sentBack(term, producerId, firstSequence) && earliest.remove(producerId, firstSequence);
+    }
+
+    /** Notes a batch that its producer will retry, and returns whether it is now that producer's earliest. */
+    public boolean sentBack(int term, long producerId, int firstSequence) {
         if (this.term != term || earliest.size() > MOST) {
             this.term = term;
             earliest.clear();
@@ -33,9 +38,9 @@ public final class Strangers {
         Integer known = earliest.get(producerId);
         if (known == null || isBefore(firstSequence, known)) {
             earliest.put(producerId, firstSequence);
-            return false;
+            return true;
         }
-        return earliest.remove(producerId, firstSequence);
+        return false;
     }
 
     /** Sequence numbers start again at 0 after the largest int. */
