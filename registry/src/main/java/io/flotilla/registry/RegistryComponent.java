@@ -95,7 +95,7 @@ final class RegistryComponent implements Component {
                 new Capacity(
                         config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES)),
                 core.scheduler().pool("registry-answer", ANSWER_THREADS),
-                core.scheduler().pool("registry-parser", config.get(RegistryProperties.PARSER_THREADS)));
+                config.get(RegistryProperties.PARSER_THREADS));
         this.following = PeriodicTask.everyAsync(
                 timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> report(failure)));
         this.counts = new RequestCounts(core.metrics());

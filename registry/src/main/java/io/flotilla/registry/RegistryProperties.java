@@ -70,7 +70,7 @@ public final class RegistryProperties implements PropertyProvider {
     static final Property<Integer> PARSER_THREADS = Property.integer("schema.registry.parser.threads")
             .range(1, 64)
             .byDefault("2")
-            .doc("How many requests parse schemas at once. Each client gets at most one thread.");
+            .doc("How many requests parse schemas at once. Clients take turns, with one request each.");
 
     static final Property<Integer> VALIDATION_THREADS = Property.integer("schema.registry.validation.threads")
             .range(1, 64)

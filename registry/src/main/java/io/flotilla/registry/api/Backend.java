@@ -30,9 +30,9 @@ public final class Backend {
     final ParsedSchemas parsed;
     final Capacity capacity;
     final Executor answers;
+    final ParserTurns parsers;
     private final Follower follower;
     private final Writer writer;
-    private final ParserTurns parsers;
 
     /** Whether the broker knows the users, the ACLs and the topics. */
     private volatile boolean open;
@@ -45,7 +45,7 @@ public final class Backend {
             ParsedSchemas parsed,
             Capacity capacity,
             Executor answers,
-            Executor parsers) {
+            int parserThreads) {
         this.core = core;
         this.thread = thread;
         this.follower = follower;
@@ -53,7 +53,8 @@ public final class Backend {
         this.parsed = parsed;
         this.capacity = capacity;
         this.answers = answers;
-        this.parsers = new ParserTurns(parsers);
+        this.parsers =
+                new ParserTurns(parserThreads, threads -> core.scheduler().pool("registry-parser", threads));
     }
 
     /** Starts to answer; call it once the broker has loaded the cluster metadata. */

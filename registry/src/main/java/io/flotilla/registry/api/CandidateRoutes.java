@@ -129,6 +129,12 @@ record CandidateRoutes(Backend backend, Formats formats) {
             throw Code.INVALID_SCHEMA.because("Invalid schema: " + e.getMessage());
         }
         return new Candidate(
-                backend.parsed, state, subject, content, call.flag("normalize"), call.rights()::requireRead);
+                backend.parsed,
+                state,
+                subject,
+                content,
+                call.flag("normalize"),
+                call.rights()::requireRead,
+                backend.parsers::pause);
     }
 }

@@ -35,6 +35,7 @@ public final class Candidate {
     private final ObjectNode config;
     private final boolean normalize;
     private final Consumer<Subject> readable;
+    private final Runnable pause;
 
     /** As sent, with the references' versions resolved. */
     private final Content sent;
@@ -48,6 +49,7 @@ public final class Candidate {
      * Resolves the references.
      *
      * @param readable throws unless the user may read a subject; gets every subject that is referred to, or that a reason may quote
+     * @param pause runs before each earlier version is compared, so that a long history holds up no other client
      */
     public Candidate(
             ParsedSchemas parsed,
@@ -55,11 +57,13 @@ public final class Candidate {
             Subject subject,
             Content request,
             boolean normalize,
-            Consumer<Subject> readable) {
+            Consumer<Subject> readable,
+            Runnable pause) {
         this.parsed = parsed;
         this.state = state;
         this.subject = subject;
         this.readable = readable;
+        this.pause = pause;
         this.config = state.config(subject);
         this.normalize = normalize || config.path("normalize").asBoolean();
         request.references()
@@ -111,10 +115,13 @@ public final class Candidate {
         }
         String print = ParsedSchemas.digest(
                 normalize ? lenient().normalizedText() : lenient().text());
-        return similar.stream()
-                .filter(version -> parsed.print(state, version, normalize).equals(print))
-                .findFirst()
-                .orElse(null);
+        for (Version version : similar) {
+            pause.run();
+            if (parsed.print(state, version, normalize).equals(print)) {
+                return version;
+            }
+        }
+        return null;
     }
 
     /** A request without metadata or rules matches any. */
@@ -142,6 +149,7 @@ public final class Candidate {
         List<Version> relevant = level.relevant(earlier);
         // One at a time, so that a long history is never in memory at once.
         for (int i = relevant.size() - 1; i >= 0; i--) {
+            pause.run();
             Version old = relevant.get(i);
             List<String> problems =
                     level.check(candidate, List.of(new Compatibility.Version(old.number(), parsed.of(state, old))));

@@ -249,7 +249,7 @@ class ModelTest {
         Content content = new Content(
                 "AVRO", "{\"type\":\"fixed\",\"name\":\"" + subject.name() + "\",\"size\":1}", List.of(), null, null);
         return node.follower.refresh().thenCompose(state -> {
-            Candidate candidate = new Candidate(parsed, state, subject, content, false, any -> {});
+            Candidate candidate = new Candidate(parsed, state, subject, content, false, any -> {}, () -> {});
             return node.writer.submit(
                     Registration.check(candidate, Registration.UNSET, Registration.UNSET, new Capacity(1_000, 1 << 20))
                             ::apply,

@@ -33,7 +33,8 @@ class CapacityTest {
                 Subject.parse(subject),
                 content,
                 false,
-                any -> {});
+                any -> {},
+                () -> {});
         Registration registration = Registration.check(candidate, Registration.UNSET, Registration.UNSET, CAPACITY);
         if (registration.known() == null) {
             change(registration::apply);
