@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * As whom the console's connections act.
  *
- * @param user empty for nobody
- * @param login a password or a token; null for nobody, and for a user who has shown a certificate
+ * @param user empty for an anonymous user
+ * @param login a password or a token; null for an anonymous user, and for a user who has shown a certificate
  */
 public record Identity(String user, ClientSecurity.@Nullable Login login) {
-    static final Identity NOBODY = new Identity("", null);
+    static final Identity ANONYMOUS = new Identity("", null);
 
     static Identity of(ClientSecurity.Login login) {
         return new Identity(login.user(), login);

@@ -42,7 +42,7 @@ final class Session {
     /** Creates a session with a password, or the one of nobody. */
     Session(Clients clients, ClientSecurity.@Nullable Login login) {
         this.clients = clients;
-        this.identity = login == null ? Identity.NOBODY : Identity.of(login);
+        this.identity = login == null ? Identity.ANONYMOUS : Identity.of(login);
         this.proof = () -> Optional.of(identity);
     }
 
