@@ -58,7 +58,7 @@
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <jackson.version>2.21.2</jackson.version>
     <mock-oauth2.version>3.0.1</mock-oauth2.version>
     <jmh.version>1.37</jmh.version>

@@ -11,7 +11,7 @@
   <name>Flotilla: Apache Kafka to compare with</name>
 
   <properties>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
   </properties>
 
   <dependencies>
