@@ -1,5 +1,5 @@
-# Deletes groups without members.
-api 42 DeleteGroups versions 0-2 flexible 2+
+# Deletes groups without members. 3 adds a message to each error.
+api 42 DeleteGroups versions 0-3 flexible 2+
 
 request
   groupsNames  []string
@@ -9,3 +9,4 @@ response
   results         []Group
     groupId       string
     errorCode     int16
+    errorMessage  string?  3+ = null ignorable

@@ -48,11 +48,11 @@ class ClientTest {
     }
 
     @Test
-    void asksAgainInVersionZeroWhenABrokerIsTooOldForTheQuestion() throws IOException {
-        try (FakeKafka kafka = new FakeKafka().newestApiVersions(2).topic("t", 1);
+    void asksAgainInTheHighestVersionOfAnOlderBroker() throws IOException {
+        try (FakeKafka kafka = new FakeKafka().newestApiVersions(4).topic("t", 1);
                 KafkaClient client = KafkaClient.connect(kafka.bootstrap(), TIMEOUT_MS)) {
             assertThat(client.topic("t", false).topicId()).isEqualTo(FakeKafka.TOPIC_ID);
-            assertThat(kafka.versions()).startsWith(ApiKey.API_VERSIONS.highestVersion(), (short) 0);
+            assertThat(kafka.versions()).startsWith(ApiKey.API_VERSIONS.highestVersion(), (short) 4);
         }
     }
 

@@ -174,7 +174,7 @@ public final class FakeKafka implements AutoCloseable {
 
     private ApiMessage apiVersions(boolean known) {
         List<ApiVersionsResponse.ApiVersion> offered = new ArrayList<>();
-        offered.add(offer(ApiKey.API_VERSIONS));
+        offered.add(new ApiVersionsResponse.ApiVersion(ApiKey.API_VERSIONS.number(), (short) 0, newestApiVersions));
         synchronized (answers) {
             answers.keySet().forEach(api -> offered.add(offer(api)));
         }

@@ -286,7 +286,7 @@ class AclsTest {
         survivors.forEach(id -> calm.broker(id).losePower());
         calm.broker(first).start();
         calm.run(2_000);
-        assertThat(cluster.ask(reader, first, new ApiVersionsRequest("test", "1")))
+        assertThat(cluster.ask(reader, first, new ApiVersionsRequest("test", "1", null, -1)))
                 .isNotNull();
         assertThat(cluster.ask(reader, first, fetch(target).build())).isNull();
         assertThat(cluster.ask(outsider, first, ListGroupsRequest.builder().build()))

@@ -102,7 +102,7 @@ class AuthorizationMatrixTest {
         Set<ApiKey> covered = new TreeSet<>(NEVER_DENIED);
         RequiredRights.all().forEach(row -> covered.add(row.api()));
         ApiVersionsResponse announced = cluster.ask(
-                client(List.of(), List.of()), new ApiVersionsRequest("test", "1"), ApiVersionsResponse.class);
+                client(List.of(), List.of()), new ApiVersionsRequest("test", "1", null, -1), ApiVersionsResponse.class);
         assertThat(covered)
                 .containsAll(announced.apiKeys().stream()
                         .map(api -> ApiKey.of(api.apiKey()).orElseThrow())

@@ -55,7 +55,7 @@ class FeatureLevelsTest {
     }
 
     private ApiVersionsResponse report(int broker) {
-        ApiVersionsRequest request = new ApiVersionsRequest("test", "1");
+        ApiVersionsRequest request = new ApiVersionsRequest("test", "1", null, -1);
         return cluster.await(cluster.call(broker, request, 4, ApiVersionsResponse.class, response -> response));
     }
 }

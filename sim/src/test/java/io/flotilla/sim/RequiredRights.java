@@ -93,7 +93,7 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The rights that each API needs in Kafka 4.3.1, and those of Flotilla's private APIs, each with a request that needs them. */
+/** The rights that each API needs in Kafka 4.4, and those of Flotilla's private APIs, each with a request that needs them. */
 final class RequiredRights {
     /** A group that exists throughout. */
     static final String KEPT_GROUP = "kept";
@@ -558,6 +558,7 @@ final class RequiredRights {
                                 .groupId("g")
                                 .topics(List.of(TxnOffsetCommitRequest.Topic.builder()
                                         .name(topic.name())
+                                        .topicId(topic.id())
                                         .partitions(List.of(TxnOffsetCommitRequest.Partition.builder()
                                                 .build()))
                                         .build()))

@@ -30,6 +30,7 @@ import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -44,6 +45,9 @@ final class ScriptedProducer {
     private final CalmCluster cluster;
     long id = 1;
     short epoch;
+
+    /** How requests from version 6 of TxnOffsetCommit on name the topic. */
+    UUID topicId = new UUID(0, 0);
 
     ScriptedProducer(CalmCluster cluster) {
         this.cluster = cluster;
@@ -156,7 +160,7 @@ final class ScriptedProducer {
                 memberId,
                 null,
                 List.of(new TxnOffsetCommitRequest.Topic(
-                        TOPIC, List.of(new TxnOffsetCommitRequest.Partition(0, offset, -1, null)))));
+                        TOPIC, topicId, List.of(new TxnOffsetCommitRequest.Partition(0, offset, -1, null)))));
         return cluster.call(
                 GROUP_COORDINATOR,
                 request,

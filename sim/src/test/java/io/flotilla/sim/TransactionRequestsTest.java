@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -146,6 +147,21 @@ class TransactionRequestsTest {
                 .isEqualTo(ILLEGAL_GENERATION);
         assertThat(cluster.await(producer.commitOffset(5, 20, member.generationId(), member.memberId())))
                 .isEqualTo(NONE);
+    }
+
+    @Test
+    void version6CommitsOffsetsByTopicIdAndNamesAMissingGroup() {
+        start(3, 3);
+        producer.topicId = new UUID(7, 7);
+        assertThat(cluster.await(producer.commitOffset(6, 10))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID);
+
+        producer.topicId = cluster.image(1).topic(ScriptedProducer.TOPIC).id();
+        assertThat(cluster.await(producer.commitOffset(5, 10, 4, "gone"))).isEqualTo(ILLEGAL_GENERATION);
+        assertThat(cluster.await(producer.commitOffset(6, 10, 4, "gone"))).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+        assertThat(cluster.await(producer.commitOffset(6, 10))).isEqualTo(NONE);
+        assertThat(producer.end(5, true)).isEqualTo(NONE);
+        cluster.run(100);
+        assertThat(producer.fetchOffset(true).committedOffset()).isEqualTo(10);
     }
 
     /** KAFKA-16386. */

@@ -40,6 +40,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
+import io.flotilla.broker.request.BrokerIdentity;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.request.Gatekeeper;
 import io.flotilla.broker.request.Handler;
@@ -212,7 +213,12 @@ public final class BrokerParts {
     public void install(Component installed) {
         this.components = installed;
         this.handlers = new HandlerTable(
-                components.handlers(), authorization.gatekeeper(), this::currentLevels, environment.clock(), metrics);
+                components.handlers(),
+                authorization.gatekeeper(),
+                new BrokerIdentity(config.nodeId(), this::clusterId),
+                this::currentLevels,
+                environment.clock(),
+                metrics);
     }
 
     /** Empty until the image has this process's registration: an earlier image may be older than what the last process reported. */

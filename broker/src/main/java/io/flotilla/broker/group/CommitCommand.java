@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param member with an empty member id and {@code generation} negative for those who use no group membership
  * @param retentionMs how long to keep the offsets, -1 for the broker's retention (old clients only)
- * @param groupMustExist the client's version knows GROUP_ID_NOT_FOUND
+ * @param groupMustExist the client's version knows GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH
  */
 public record CommitCommand(
         String groupId,

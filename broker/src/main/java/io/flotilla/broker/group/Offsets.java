@@ -96,8 +96,10 @@ final class Offsets {
             return ErrorCode.NONE;
         }
         ErrorCode error = type.checkCommit(command, transactional);
-        // Producers do not know the error of the newer protocols.
-        return transactional && error == ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error;
+        // Older producers do not know the error of the newer protocols.
+        return transactional && !command.groupMustExist() && error == ErrorCode.STALE_MEMBER_EPOCH
+                ? ErrorCode.ILLEGAL_GENERATION
+                : error;
     }
 
     private static boolean namesNoMember(CommitCommand command) {

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 
 /**
  * ApiVersions: which APIs in which versions a client may use, and the supported and finalized feature levels. Clients take a
- * feature that is not named as level 0 (KIP-584).
+ * feature that is not named as level 0 (KIP-584). A client that expects another broker at this address, as after pods swapped
+ * addresses, gets REBOOTSTRAP_REQUIRED (KIP-1242).
  */
 final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersionsResponse> {
     private static final short FIRST_WITH_SOFTWARE_NAME = 3;
@@ -28,13 +29,15 @@ final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersion
     private static final Pattern SOFTWARE = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
     private final List<ApiVersionsResponse.ApiVersion> apis;
+    private final BrokerIdentity identity;
     private final Supplier<Optional<FeatureLevels>> levels;
 
-    ApiVersionsHandler(List<ApiKey> advertised, Supplier<Optional<FeatureLevels>> levels) {
+    ApiVersionsHandler(List<ApiKey> advertised, BrokerIdentity identity, Supplier<Optional<FeatureLevels>> levels) {
         this.apis = advertised.stream()
                 .sorted(Comparator.comparing(ApiKey::number))
                 .map(ApiVersionsHandler::range)
                 .toList();
+        this.identity = identity;
         this.levels = levels;
     }
 
@@ -74,6 +77,12 @@ final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersion
                 && !(SOFTWARE.matcher(request.clientSoftwareName()).matches()
                         && SOFTWARE.matcher(request.clientSoftwareVersion()).matches())) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "the client's software name or version is malformed");
+        }
+        if ((request.clusterId() == null) != (request.nodeId() == -1)) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "give both the cluster id and the node id, or neither");
+        }
+        if (request.clusterId() != null && identity.differsFrom(request.clusterId(), request.nodeId())) {
+            throw new ApiException(ErrorCode.REBOOTSTRAP_REQUIRED, "the client expects another broker at this address");
         }
         ApiVersionsResponse.Builder answer =
                 ApiVersionsResponse.builder().apiKeys(apis).supportedFeatures(supported(context.apiVersion()));

@@ -30,13 +30,14 @@ public final class HandlerTable {
      */
     public HandlerTable(
             List<Handler<?, ?>> handlers, Supplier<Optional<FeatureLevels>> levels, Clock clock, Metrics metrics) {
-        this(handlers, Gatekeeper.OFF, levels, clock, metrics);
+        this(handlers, Gatekeeper.OFF, BrokerIdentity.UNKNOWN, levels, clock, metrics);
     }
 
-    /** Like the shorter form, with authorization and auditing. */
+    /** Like the shorter form, with authorization, auditing and an identity. */
     public HandlerTable(
             List<Handler<?, ?>> handlers,
             Gatekeeper gatekeeper,
+            BrokerIdentity identity,
             Supplier<Optional<FeatureLevels>> levels,
             Clock clock,
             Metrics metrics) {
@@ -54,7 +55,7 @@ public final class HandlerTable {
             }
         }
         advertised.add(ApiKey.API_VERSIONS);
-        add(new ApiVersionsHandler(advertised, levels), metrics);
+        add(new ApiVersionsHandler(advertised, identity, levels), metrics);
         add(new ForwardHandler(onController), metrics);
     }
 

@@ -38,10 +38,16 @@ public abstract class DispatcherFixture {
                     .build());
     public final TestHandler<ProduceRequest, ProduceResponse> produces =
             new TestHandler<>(ApiKey.PRODUCE, false, error -> null);
+    String clusterId;
     final Metrics metrics = new Metrics();
     public final Dispatcher dispatcher = new Dispatcher(
             new HandlerTable(
-                    List.of(heartbeats, fetches, produces, new SaslHandshakeHandler()), Optional::empty, loop, metrics),
+                    List.of(heartbeats, fetches, produces, new SaslHandshakeHandler()),
+                    Gatekeeper.OFF,
+                    new BrokerIdentity(1, () -> this.clusterId),
+                    Optional::empty,
+                    loop,
+                    metrics),
             LIMITS,
             null,
             loop,

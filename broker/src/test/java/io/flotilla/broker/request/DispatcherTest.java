@@ -22,6 +22,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of a request, and of its answer. */
 class DispatcherTest extends DispatcherFixture {
@@ -111,6 +113,23 @@ class DispatcherTest extends DispatcherFixture {
         assertThat(response.errorCode()).isEqualTo((short) 35);
         assertThat(response.apiKeys()).hasSize(1);
         assertThat(client.isClosed()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ours, ours, 1, NONE",
+        "ours, , -1, NONE",
+        "ours, ours, 2, REBOOTSTRAP_REQUIRED",
+        "ours, theirs, 1, REBOOTSTRAP_REQUIRED",
+        ", theirs, 2, NONE",
+        "ours, ours, -1, INVALID_REQUEST",
+        "ours, , 1, INVALID_REQUEST"
+    })
+    void aClientThatExpectsAnotherBrokerMustBootstrapAgain(String own, String cluster, int node, ErrorCode expected) {
+        clusterId = own;
+        client.request(new ApiVersionsRequest("test", "1", cluster, node), 5, 1);
+        var response = (ApiVersionsResponse) client.response(ApiKey.API_VERSIONS, 5, 1);
+        assertThat(response.errorCode()).isEqualTo(expected.code());
     }
 
     @Test

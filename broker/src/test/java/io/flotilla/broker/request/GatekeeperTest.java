@@ -43,6 +43,7 @@ class GatekeeperTest {
     private final HandlerTable table = new HandlerTable(
             List.of(undeclared),
             new Gatekeeper(new Authorizer(Set.of(ADMIN), true, () -> acls), AuditLog.OFF),
+            BrokerIdentity.UNKNOWN,
             Optional::empty,
             loop,
             new Metrics());

@@ -125,10 +125,16 @@ public final class BrokerConnection implements AutoCloseable {
                 .build();
         short version = ApiKey.API_VERSIONS.highestVersion();
         ByteBuf body = exchange(request, version, timeoutMs, Integer.MAX_VALUE);
-        // Every version begins with the error code, and a broker that knows only older ones answers in version 0
-        // (KIP-511).
+        // Every version begins with the error code. A broker that knows only older ones answers in version 0, and names
+        // its highest (KIP-511). Only versions from 3 on report features.
         if (body.getShort(body.readerIndex()) == ErrorCode.UNSUPPORTED_VERSION.code()) {
-            version = 0;
+            int highest = ((ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, (short) 0))
+                    .apiKeys().stream()
+                            .filter(api -> api.apiKey() == ApiKey.API_VERSIONS.number())
+                            .mapToInt(ApiVersionsResponse.ApiVersion::maxVersion)
+                            .findFirst()
+                            .orElse(0);
+            version = (short) Math.max(0, Math.min(highest, version));
             body = exchange(request, version, timeoutMs, Integer.MAX_VALUE);
         }
         ApiVersionsResponse response = (ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, version);

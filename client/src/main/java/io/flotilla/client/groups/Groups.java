@@ -138,15 +138,15 @@ public final class Groups {
     public void delete(String id) {
         DeleteGroupsRequest request = new DeleteGroupsRequest(List.of(id));
         client.retry(() -> {
-            short code = client.call(client.coordinator(id), request, DeleteGroupsResponse.class)
+            DeleteGroupsResponse.Group result = client.call(client.coordinator(id), request, DeleteGroupsResponse.class)
                     .results()
-                    .get(0)
-                    .errorCode();
+                    .get(0);
+            short code = result.errorCode();
             String detail =
                     switch (ErrorCode.of(code)) {
                         case NON_EMPTY_GROUP -> "it has members; stop them first";
                         case GROUP_ID_NOT_FOUND -> "it does not exist; `flotilla group list` shows all groups";
-                        default -> null;
+                        default -> result.errorMessage();
                     };
             client.check(code, "deleting group " + id, detail, Operation.DELETE.onGroup(id));
         });

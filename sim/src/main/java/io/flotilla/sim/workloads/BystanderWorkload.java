@@ -30,7 +30,7 @@ public final class BystanderWorkload implements Workload {
     private static final int LOOK_MS = 100;
     private static final int PAUSE_MS = 400;
     private static final int TIMEOUT_MS = 30_000;
-    private static final ApiVersionsRequest API_VERSIONS = new ApiVersionsRequest("simulator", "1");
+    private static final ApiVersionsRequest API_VERSIONS = new ApiVersionsRequest("simulator", "1", null, -1);
 
     private final Health health;
     private final List<Probe> probes = new ArrayList<>();

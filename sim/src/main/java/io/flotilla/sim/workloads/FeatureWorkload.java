@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeatureWorkload implements Workload {
     private static final int TIMEOUT_MS = 2_000;
     private static final int POLL_MS = 150;
-    private static final ApiVersionsRequest API_VERSIONS = new ApiVersionsRequest("simulator", "1");
+    private static final ApiVersionsRequest API_VERSIONS = new ApiVersionsRequest("simulator", "1", null, -1);
 
     private final SimClient client;
     private final int brokers;

@@ -1,6 +1,6 @@
 package io.flotilla.wire.frame;
 
-/** Every error code of the protocol, as of Kafka 4.3; the messages are ours. */
+/** Every error code of the protocol, as of Kafka 4.4; the messages are ours. */
 public enum ErrorCode {
     UNKNOWN_SERVER_ERROR(-1, "something unexpected went wrong in the broker; its log says more"),
     NONE(0, "no error"),
@@ -136,7 +136,10 @@ public enum ErrorCode {
     STREAMS_INVALID_TOPOLOGY(130, "the streams topology is not valid"),
     STREAMS_INVALID_TOPOLOGY_EPOCH(131, "the epoch of the streams topology is not valid"),
     STREAMS_TOPOLOGY_FENCED(132, "the epoch of the streams topology is out of date"),
-    SHARE_SESSION_LIMIT_REACHED(133, true, "there are as many share sessions as allowed");
+    SHARE_SESSION_LIMIT_REACHED(133, true, "there are as many share sessions as allowed"),
+    GROUP_DELETION_FAILED(134, "the group could not be deleted"),
+    STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED(135, "the description of the topology could not be stored"),
+    CONTROLLER_ID_NOT_REGISTERED(136, "no controller with this id is registered");
 
     private static final ErrorCode[] BY_CODE = byCode();
 

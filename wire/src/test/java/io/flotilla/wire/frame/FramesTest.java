@@ -55,7 +55,7 @@ class FramesTest {
 
         assertThat(Frames.readRequestHeader(frame))
                 .isEqualTo(new RequestHeader((short) 18, (short) 4, 3, "kafka-client"));
-        assertThat(ApiVersionsRequest.read(frame, (short) 4)).isEqualTo(new ApiVersionsRequest("k", "4"));
+        assertThat(ApiVersionsRequest.read(frame, (short) 4)).isEqualTo(new ApiVersionsRequest("k", "4", null, -1));
     }
 
     /** KIP-511: a client newer than us is answered in version 0, and learns which versions to use. */

@@ -59,7 +59,7 @@ final class Handshake {
     }
 
     CompletableFuture<?> run() {
-        ApiVersionsRequest request = new ApiVersionsRequest("flotilla-mirror", "1");
+        ApiVersionsRequest request = new ApiVersionsRequest("flotilla-mirror", "1", null, -1);
         return session.ask(ApiVersionsResponse.class, ApiKey.API_VERSIONS, API_VERSIONS_VERSION, request, TIMEOUT_MS)
                 .thenAccept(this::learn)
                 .thenCompose(nothing -> logIn())

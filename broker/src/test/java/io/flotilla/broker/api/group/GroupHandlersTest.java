@@ -315,7 +315,7 @@ class GroupHandlersTest {
                 DeleteGroupsRequest.builder().groupsNames(List.of("g", "none")).build());
         assertThat(response.results())
                 .containsExactly(
-                        new DeleteGroupsResponse.Group("g", ErrorCode.NON_EMPTY_GROUP.code()),
-                        new DeleteGroupsResponse.Group("none", ErrorCode.GROUP_ID_NOT_FOUND.code()));
+                        new DeleteGroupsResponse.Group("g", ErrorCode.NON_EMPTY_GROUP.code(), null),
+                        new DeleteGroupsResponse.Group("none", ErrorCode.GROUP_ID_NOT_FOUND.code(), null));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.ListedGroup;
 import io.flotilla.broker.group.consumer.ConsumerBed.Client;
 import io.flotilla.broker.group.offsets.TopicPartition;
@@ -120,7 +121,12 @@ class ConsumerGroupsTest {
         assertThat(bed.commit("", -1, kept)).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
 
         assertThat(commitInTransaction("a", before, kept)).isEqualTo(ErrorCode.NONE);
-        assertThat(commitInTransaction("a", before, gained)).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(commitInTransaction("a", before, gained)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        CommitCommand stale = bed.commitCommand("a", before, gained);
+        CommitCommand ofOlderProducer =
+                new CommitCommand(stale.groupId(), stale.member(), before, -1, false, stale.offsets());
+        assertThat(bed.<List<ErrorCode>>ask(machine -> machine.commitInTransaction(ofOlderProducer)))
+                .containsExactly(ErrorCode.ILLEGAL_GENERATION);
         assertThat(commitInTransaction("", -1, gained)).isEqualTo(ErrorCode.NONE);
 
         assertThat(fetch("a", a.epoch)).isEqualTo(ErrorCode.NONE);

@@ -110,7 +110,7 @@ class StreamsGroupsTest {
         assertThat(bed.<List<ErrorCode>>ask(machine -> machine.commitInTransaction(kept)))
                 .containsExactly(ErrorCode.NONE);
         assertThat(bed.<List<ErrorCode>>ask(machine -> machine.commitInTransaction(gained)))
-                .containsExactly(ErrorCode.ILLEGAL_GENERATION);
+                .containsExactly(ErrorCode.STALE_MEMBER_EPOCH);
     }
 
     @Test

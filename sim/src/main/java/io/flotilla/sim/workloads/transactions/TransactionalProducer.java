@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -257,6 +258,7 @@ public final class TransactionalProducer {
                 .memberId("")
                 .topics(List.of(new TxnOffsetCommitRequest.Topic(
                         partition.topic(),
+                        new UUID(0, 0),
                         List.of(new TxnOffsetCommitRequest.Partition(partition.number(), offset, -1, "")))))
                 .build();
         groups.computeIfAbsent(group, key -> new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, key))
