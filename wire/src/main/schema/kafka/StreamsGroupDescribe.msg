@@ -1,9 +1,10 @@
 # Describes streams groups: topology, members and tasks (KIP-1071).
-api 89 StreamsGroupDescribe versions 0 flexible 0+
+api 89 StreamsGroupDescribe versions 0-1 flexible 0+
 
 request
   groupIds                     []string
   includeAuthorizedOperations  bool
+  includeTopologyDescription   bool            1+
 
 response
   throttleTimeMs               int32
@@ -55,3 +56,18 @@ response
       targetAssignment         Assignment
       isClassic                bool
     authorizedOperations       int32           = -2147483648
+    topologyDescription        TopologyDescription?  1+ = null   # as in StreamsGroupTopologyDescriptionUpdate
+      subtopologies            []DescribedSubtopology
+        subtopologyId          string
+        nodes                  []Node
+          name                 string
+          nodeType             int8
+          sourceTopics         []string
+          sinkTopic            string?         = null
+          stores               []string
+          successors           []string
+      globalStores             []GlobalStore
+        source                 Node
+        processor              Node
+    topologyDescriptionStatus  int8            1+    # 0 not requested, 1 not stored, 2 error, 3 available
+    assignorName               string?         1+ = null ignorable

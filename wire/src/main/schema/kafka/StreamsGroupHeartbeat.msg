@@ -1,10 +1,10 @@
 # Joins a streams group and stays in it (KIP-1071). A null field has not changed since the member's last heartbeat.
-api 88 StreamsGroupHeartbeat versions 0 flexible 0+
+api 88 StreamsGroupHeartbeat versions 0-1 flexible 0+
 
 request
   groupId                   string
   memberId                  string
-  memberEpoch               int32                  # 0 to join, -1 to leave
+  memberEpoch               int32                  # 0 to join, -1 to leave, -2 for a static member that will return
   endpointInformationEpoch  int32                  # as in the last response
   instanceId                string?        = null
   rackId                    string?        = null
@@ -52,8 +52,9 @@ response
   memberId                  string
   memberEpoch               int32
   heartbeatIntervalMs       int32
-  acceptableRecoveryLag     int32
+  acceptableRecoveryLagLegacy  int32       0
   taskOffsetIntervalMs      int32
+  acceptableRecoveryLag     int64          1+ = -1 ignorable
   status                    []Status?
     statusCode              int8
     statusDetail            string
@@ -62,6 +63,7 @@ response
     partitions              []int32
   standbyTasks              []TaskIds?     = null
   warmupTasks               []TaskIds?     = null
+  topologyDescriptionRequired  bool        1+      # asks for a StreamsGroupTopologyDescriptionUpdate
   endpointInformationEpoch  int32
   partitionsByUserEndpoint  []EndpointToPartitions?  = null
     userEndpoint            Endpoint

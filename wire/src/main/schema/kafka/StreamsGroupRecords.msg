@@ -11,6 +11,8 @@ data StreamsGroupMetadataValue versions 0 flexible 0+
   lastAssignmentConfigs   []Config?  tag 1
     key                   string
     value                 string
+  storedDescriptionTopologyEpoch  int32  = -1 tag 2   # what Kafka's plug-in holds; Flotilla has a record for the description itself
+  failedDescriptionTopologyEpoch  int32  = -1 tag 3
 
 # Key type 19.
 data StreamsGroupMemberMetadataKey versions 0

@@ -489,7 +489,7 @@ final class RequiredRights {
                         topic(DESCRIBE)),
                 row(
                         "StreamsGroupDescribe",
-                        (topic, version) -> new StreamsGroupDescribeRequest(List.of("g"), false),
+                        (topic, version) -> new StreamsGroupDescribeRequest(List.of("g"), false, version > 0),
                         group(DESCRIBE)),
                 row(
                         "DeleteGroups",

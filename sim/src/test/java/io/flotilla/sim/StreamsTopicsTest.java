@@ -35,7 +35,7 @@ class StreamsTopicsTest {
         assertThat(cluster.calm.image(coordinator).topic(CHANGELOG).configs())
                 .containsExactly(Map.entry("cleanup.policy", "compact"));
 
-        var describe = new StreamsGroupDescribeRequest(List.of(GROUP), false);
+        var describe = new StreamsGroupDescribeRequest(List.of(GROUP), false, false);
         SimClient withoutTopics = cluster.client(List.of(readGroup), List.of());
         assertThat(AclCluster.errors(cluster.ask(reader, coordinator, describe)))
                 .isEmpty();

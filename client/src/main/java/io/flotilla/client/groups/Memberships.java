@@ -83,7 +83,10 @@ record Memberships(KafkaClient client, int coordinator) {
 
     private List<Membership> streams(List<String> ids) {
         return client
-                .call(coordinator, new StreamsGroupDescribeRequest(ids, false), StreamsGroupDescribeResponse.class)
+                .call(
+                        coordinator,
+                        new StreamsGroupDescribeRequest(ids, false, false),
+                        StreamsGroupDescribeResponse.class)
                 .groups()
                 .stream()
                 .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))

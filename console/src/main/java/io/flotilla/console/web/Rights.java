@@ -217,7 +217,7 @@ public final class Rights {
                                 .authorizedOperations(),
                         () -> client.call(
                                         coordinator,
-                                        new StreamsGroupDescribeRequest(ids, true),
+                                        new StreamsGroupDescribeRequest(ids, true, false),
                                         StreamsGroupDescribeResponse.class)
                                 .groups()
                                 .get(0)

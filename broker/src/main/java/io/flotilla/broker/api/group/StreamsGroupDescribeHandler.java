@@ -62,7 +62,8 @@ public final class StreamsGroupDescribeHandler
         return Access.each(
                 StreamsGroupDescribeRequest::groupIds,
                 Access.right(Operation.DESCRIBE, ResourceType.GROUP, id -> id),
-                (request, part) -> new StreamsGroupDescribeRequest(part, request.includeAuthorizedOperations()),
+                (request, part) -> new StreamsGroupDescribeRequest(
+                        part, request.includeAuthorizedOperations(), request.includeTopologyDescription()),
                 (a, b) -> new StreamsGroupDescribeResponse(0, Access.concat(a.groups(), b.groups())));
     }
 

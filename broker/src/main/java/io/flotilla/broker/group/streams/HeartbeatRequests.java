@@ -19,7 +19,6 @@ final class HeartbeatRequests {
     /** Checks all that does not depend on the group. */
     static void check(StreamsGroupHeartbeatRequest request) {
         require(request.instanceId() == null, "Streams groups have no static members; unset group.instance.id.");
-        require(request.taskOffsets() == null && request.taskEndOffsets() == null, "Task offsets are not supported.");
         require(request.warmupTasks() == null || request.warmupTasks().isEmpty(), "Warm-up tasks are not supported.");
         require(!request.groupId().isEmpty(), "The group id must not be empty.");
         require(!request.memberId().isEmpty(), "The member id must not be empty.");

@@ -50,7 +50,9 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
                 epoch,
                 state.metadataHash(),
                 state.validatedEpoch(),
-                List.of(new StreamsGroupMetadataValue.Config(STANDBYS, Integer.toString(state.standbys()))));
+                List.of(new StreamsGroupMetadataValue.Config(STANDBYS, Integer.toString(state.standbys()))),
+                -1,
+                -1);
     }
 
     @Override

@@ -225,7 +225,6 @@ class StreamsGroupsTest {
         for (var request : List.of(
                 a.request().memberId(""),
                 a.request().instanceId("static"),
-                a.request().taskOffsets(List.of()),
                 a.request().warmupTasks(null),
                 a.request().rebalanceTimeoutMs(-1),
                 a.request().processId(null),
