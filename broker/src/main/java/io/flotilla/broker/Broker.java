@@ -35,6 +35,7 @@ import io.flotilla.broker.features.ShareComponent;
 import io.flotilla.broker.features.ShareGroupComponent;
 import io.flotilla.broker.features.ShareStateComponent;
 import io.flotilla.broker.features.StreamsGroupComponent;
+import io.flotilla.broker.features.TelemetryComponent;
 import io.flotilla.broker.features.TierComponent;
 import io.flotilla.broker.features.TransactionComponent;
 import io.flotilla.broker.lifecycle.LogDirectories;
@@ -147,6 +148,7 @@ public final class Broker {
         all.add(mirrors);
         all.add(new MirrorVerifyComponent(parts));
         all.add(new StateLogComponent());
+        all.add(new TelemetryComponent(parts));
         all.add(new MetricsComponent(parts, groups, shareState.offsets(), mirrors.series()));
         all.addAll(optional.create(parts, authentication.authenticators()));
         all.add(listener);

@@ -6,6 +6,7 @@ import io.flotilla.cli.access.QuotaCommand;
 import io.flotilla.cli.access.UserCommand;
 import io.flotilla.cli.apply.ApplyCommand;
 import io.flotilla.cli.apply.ExportCommand;
+import io.flotilla.cli.clients.ClientCommand;
 import io.flotilla.cli.cluster.BrokerCommand;
 import io.flotilla.cli.cluster.ClusterCommand;
 import io.flotilla.cli.cluster.DebugCommand;
@@ -73,6 +74,7 @@ import picocli.CommandLine.Spec;
             SchemaCommand.class,
             GroupCommand.class,
             TransactionCommand.class,
+            ClientCommand.class,
             PartitionCommand.class,
             MirrorCommand.class,
             UserCommand.class,

@@ -18,6 +18,7 @@ import io.flotilla.console.access.UserPages;
 import io.flotilla.console.brokers.BrokerActions;
 import io.flotilla.console.brokers.BrokerPages;
 import io.flotilla.console.brokers.BrokerSettingsPages;
+import io.flotilla.console.clients.ClientPages;
 import io.flotilla.console.groups.GroupPages;
 import io.flotilla.console.mirrors.MirrorsPage;
 import io.flotilla.console.moves.MovePages;
@@ -95,6 +96,7 @@ public final class Console implements AutoCloseable {
         SchemaPages.addTo(router, registry);
         GroupPages.addTo(router);
         TransactionPages.addTo(router);
+        ClientPages.addTo(router);
         MirrorsPage.addTo(router);
         UserPages.addTo(router);
         AclPages.addTo(router);

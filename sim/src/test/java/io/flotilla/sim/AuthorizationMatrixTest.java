@@ -36,6 +36,8 @@ class AuthorizationMatrixTest {
             ApiKey.SASL_HANDSHAKE,
             ApiKey.SASL_AUTHENTICATE,
             ApiKey.DESCRIBE_CLUSTER,
+            ApiKey.GET_TELEMETRY_SUBSCRIPTIONS,
+            ApiKey.PUSH_TELEMETRY,
             ApiKey.LIST_BLOCKED_QUEUES,
             ApiKey.LIST_GROUPS,
             ApiKey.LIST_TRANSACTIONS);

@@ -37,7 +37,9 @@ import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
 import io.flotilla.wire.message.DescribeBalanceRequest;
+import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
+import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
@@ -643,6 +645,15 @@ final class RequiredRights {
                         "SetBrokerState",
                         (topic, version) -> SetBrokerStateRequest.builder().build(),
                         cluster(ALTER)),
+                row(
+                        "DescribeClients",
+                        (topic, version) -> DescribeClientsRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "DescribeClientMetrics",
+                        (topic, version) ->
+                                DescribeClientMetricsRequest.builder().build(),
+                        cluster(DESCRIBE)),
                 row(
                         "DescribeTraffic",
                         (topic, version) -> DescribeTrafficRequest.builder().build(),

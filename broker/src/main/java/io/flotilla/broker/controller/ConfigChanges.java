@@ -46,11 +46,13 @@ final class ConfigChanges {
 
     private final MetadataState state;
     private final ConfigLayers layers;
+    private final SubscriptionRules subscriptions;
     private final List<MachineRecord> records = new ArrayList<>();
 
     ConfigChanges(MetadataState state, ConfigLayers layers) {
         this.state = state;
         this.layers = layers;
+        this.subscriptions = new SubscriptionRules(state);
     }
 
     /** Builds one resource's result in either API's response. */
@@ -129,6 +131,7 @@ final class ConfigChanges {
                     ConfigRules.checkGroup(after, layers);
                     checkDeadLetterTopic(before, after);
                 }
+                case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> ConfigRules.checkBroker(after);
             }
             ProtectionRules.check(after, state.features);
@@ -177,6 +180,9 @@ final class ConfigChanges {
         }
         if (resource.type() == ConfigResource.GROUP) {
             return currentOfGroup(resource.name());
+        }
+        if (resource.type() == ConfigResource.CLIENT_METRICS) {
+            return subscriptions.current(resource.name());
         }
         if (resource.type() != ConfigResource.BROKER) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, resource.refusal());

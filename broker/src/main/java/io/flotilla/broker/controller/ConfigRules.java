@@ -78,6 +78,7 @@ final class ConfigRules {
         return switch (resourceType) {
             case ConfigResource.TOPIC -> topicProperty(name).property();
             case ConfigResource.GROUP -> groupKey(name).property();
+            case ConfigResource.CLIENT_METRICS -> SubscriptionRules.property(name);
             default -> brokerProperty(name);
         };
     }

@@ -51,7 +51,7 @@ final class NewSettings {
 
     /** Logs one warning that names the values without effect, if there are any. */
     void warnOfIgnored() {
-        if (resource.type() == ConfigResource.GROUP) {
+        if (resource.type() == ConfigResource.GROUP || resource.type() == ConfigResource.CLIENT_METRICS) {
             return;
         }
         boolean topic = resource.type() == ConfigResource.TOPIC;

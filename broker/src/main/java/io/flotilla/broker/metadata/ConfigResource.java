@@ -4,12 +4,13 @@ package io.flotilla.broker.metadata;
  * What a configuration belongs to.
  *
  * @param type Kafka's number for the kind of resource
- * @param name a topic's name; a group's id; a broker's id, or empty for all brokers
+ * @param name a topic's name; a group's id; a subscription's name; a broker's id, or empty for all brokers
  */
 public record ConfigResource(byte type, String name) {
     public static final byte TOPIC = 2;
     public static final byte BROKER = 4;
     public static final byte BROKER_LOGGER = 8;
+    public static final byte CLIENT_METRICS = 16;
     public static final byte GROUP = 32;
 
     /** Whether this is the configuration all brokers share. */
@@ -26,12 +27,12 @@ public record ConfigResource(byte type, String name) {
         }
     }
 
-    /** Why there is no configuration of anything but topics, groups and brokers, in the words that users have for what they asked for. */
+    /** Why a request cannot configure a resource of this type. */
     public String refusal() {
         if (type == BROKER_LOGGER) {
             return "Change broker loggers with an IncrementalAlterConfigs request that names no other type of resource";
         }
-        String plural = type == 16 ? "client metrics" : "resources of type " + type;
-        return "Only topics, groups, brokers and broker loggers can be configured, not " + plural;
+        return "Only topics, groups, brokers, broker loggers and client metrics can be configured, not resources of type "
+                + type;
     }
 }

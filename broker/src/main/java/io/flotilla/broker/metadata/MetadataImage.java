@@ -43,6 +43,7 @@ public final class MetadataImage {
     private final TreePMap<String, String> clusterConfigs;
     private final TreePMap<Integer, TreePMap<String, String>> brokerConfigs;
     private final TreePMap<String, TreePMap<String, String>> groupConfigs;
+    private final TreePMap<String, TreePMap<String, String>> clientMetrics;
 
     MetadataImage(MetadataState state) {
         this.offset = state.offset;
@@ -69,6 +70,7 @@ public final class MetadataImage {
         this.clusterConfigs = state.clusterConfigs;
         this.brokerConfigs = state.brokerConfigs;
         this.groupConfigs = state.groupConfigs;
+        this.clientMetrics = state.clientMetrics;
     }
 
     /** Kafka-style cluster id (22 characters of URL-safe base64); null until the first broker has registered. */
@@ -254,6 +256,11 @@ public final class MetadataImage {
     /** The ids of the groups on which anything is set, in order. */
     public Collection<String> configuredGroups() {
         return groupConfigs.keySet();
+    }
+
+    /** The settings of each subscription to client metrics, by its name. */
+    public SortedMap<String, ? extends SortedMap<String, String>> clientMetrics() {
+        return clientMetrics;
     }
 
     /** Cluster-wide dynamic broker configuration (explicitly set values only). */

@@ -82,6 +82,7 @@ final class MetadataSnapshot {
         addConfigs(ConfigResource.BROKER, "", state.clusterConfigs);
         state.brokerConfigs.forEach((broker, configs) -> addConfigs(ConfigResource.BROKER, broker.toString(), configs));
         state.groupConfigs.forEach((group, configs) -> addConfigs(ConfigResource.GROUP, group, configs));
+        state.clientMetrics.forEach((name, configs) -> addConfigs(ConfigResource.CLIENT_METRICS, name, configs));
         for (TopicInfo topic : state.topicsByName.values()) {
             add(StateRecords.of(topic));
             addConfigs(ConfigResource.TOPIC, topic.name(), topic.configs());

@@ -101,6 +101,8 @@ public final class MetadataState {
     TreePMap<Integer, TreePMap<String, String>> brokerConfigs = TreePMap.empty();
     /** By group id; no entry is empty. Since format version 3. */
     public TreePMap<String, TreePMap<String, String>> groupConfigs = TreePMap.empty();
+    /** The subscriptions to client metrics, by name; no entry is empty. Since format version 4. */
+    public TreePMap<String, TreePMap<String, String>> clientMetrics = TreePMap.empty();
 
     /** Dynamic configuration of one broker; empty when none. */
     public TreePMap<String, String> brokerConfigs(int brokerId) {
@@ -300,6 +302,10 @@ public final class MetadataState {
             String group = resource.name();
             TreePMap<String, String> configs = changed(groupConfigs.getOrDefault(group, TreePMap.empty()), record);
             groupConfigs = configs.isEmpty() ? groupConfigs.minus(group) : groupConfigs.plus(group, configs);
+        } else if (resource.type() == ConfigResource.CLIENT_METRICS) {
+            String name = resource.name();
+            TreePMap<String, String> configs = changed(clientMetrics.getOrDefault(name, TreePMap.empty()), record);
+            clientMetrics = configs.isEmpty() ? clientMetrics.minus(name) : clientMetrics.plus(name, configs);
         } else if (resource.isAllBrokers()) {
             clusterConfigs = changed(clusterConfigs, record);
         } else {

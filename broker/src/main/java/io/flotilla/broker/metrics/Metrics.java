@@ -35,6 +35,7 @@ public final class Metrics {
             PrometheusTextFormatWriter.builder().build();
 
     private volatile LimitedSeries series = LimitedSeries.NONE;
+    private volatile Appendix appendix = out -> {};
 
     private final Histogram requestSeconds = histogram(
             "flotilla_request_seconds", "Time from a request's arrival to its response being ready, by API", "api");
@@ -171,6 +172,17 @@ public final class Metrics {
         series = new LimitedSeries(sources, limit);
     }
 
+    /** Series in the text format, whose names no registered metric can have. Called on the thread that scrapes. */
+    @FunctionalInterface
+    public interface Appendix {
+        void write(OutputStream out) throws IOException;
+    }
+
+    /** Sets what follows the registered metrics in each scrape. */
+    public void append(Appendix text) {
+        appendix = text;
+    }
+
     /** Starts the measurements that a scrape cannot make itself, and completes when they are done. */
     public CompletableFuture<Void> refresh() {
         return series.refresh();
@@ -179,6 +191,7 @@ public final class Metrics {
     /** Writes the current values in the Prometheus text format. */
     public void write(OutputStream out) throws IOException {
         writer.write(out, snapshots(), io.prometheus.metrics.config.EscapingScheme.DEFAULT);
+        appendix.write(out);
     }
 
     MetricSnapshots snapshots() {

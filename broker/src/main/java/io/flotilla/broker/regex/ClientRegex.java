@@ -7,7 +7,7 @@ import com.google.re2j.PatternSyntaxException;
  * A client's regular expression in RE2 syntax. {@link RegexWorkers} compiles through this class, because RE2/J has no limits of its own.
  * Immutable and thread-safe.
  */
-final class ClientRegex {
+public final class ClientRegex {
     static final int MAX_LENGTH = 8_192;
 
     private final Pattern pattern;
@@ -21,7 +21,7 @@ final class ClientRegex {
      *
      * @throws IllegalArgumentException if it is malformed or too large; the message continues a sentence about the expression
      */
-    static ClientRegex compile(String regex) {
+    public static ClientRegex compile(String regex) {
         if (regex.length() > MAX_LENGTH) {
             throw new IllegalArgumentException("has " + regex.length() + " characters; the limit is " + MAX_LENGTH);
         }
@@ -37,12 +37,12 @@ final class ClientRegex {
     }
 
     /** The most steps that {@link #matches} takes for a text. */
-    long steps(String text) {
+    public long steps(String text) {
         return (text.length() + 1L) * pattern.programSize();
     }
 
     /** Whether the whole text matches. Takes up to the text's length times the program's size, so call it off the event loops. */
-    boolean matches(String text) {
+    public boolean matches(String text) {
         return pattern.matches(text);
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.clients.ConnectedClients;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -20,6 +21,7 @@ public final class HandlerTable {
     private final Map<ApiKey, Route> routes = new EnumMap<>(ApiKey.class);
     private final LogThrottle logThrottle;
     private final Gatekeeper gatekeeper;
+    private final ConnectedClients clients = new ConnectedClients();
 
     /**
      * The given handlers, and two that the table knows best itself: ApiVersions, and Forward for those
@@ -75,8 +77,14 @@ public final class HandlerTable {
                 .toList();
     }
 
+    /** The connections that use this table. */
+    public ConnectedClients clients() {
+        return clients;
+    }
+
     /** Tells all handlers that a connection has closed. */
     void disconnected(long connectionId) {
+        clients.remove(connectionId);
         routes.values().forEach(route -> route.disconnected(connectionId));
     }
 

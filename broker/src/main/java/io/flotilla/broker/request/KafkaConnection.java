@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.clients.ConnectedClient;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -9,6 +10,7 @@ import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.Frames;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.RequestHeader;
 import io.netty.buffer.ByteBuf;
@@ -43,6 +45,8 @@ final class KafkaConnection implements ConnectionHandler {
     private Connection connection;
     private ProduceAdmission admission;
     private String clientAddress;
+    private ConnectedClient client;
+    private boolean listed;
     /** Requests that have started and have no answer: any number of produces, or one other request. */
     private int running;
 
@@ -106,6 +110,16 @@ final class KafkaConnection implements ConnectionHandler {
         }
         String remote = connection.remoteAddress();
         this.clientAddress = remote.substring(0, remote.lastIndexOf(':'));
+        this.client = new ConnectedClient(port(remote), dispatcher.clock().nanoTime());
+    }
+
+    /** Networks in memory need not number their ports. */
+    private static int port(String remote) {
+        try {
+            return Integer.parseInt(remote.substring(remote.lastIndexOf(':') + 1));
+        } catch (NumberFormatException e) {
+            return 0;
+        }
     }
 
     @Override
@@ -182,11 +196,25 @@ final class KafkaConnection implements ConnectionHandler {
             ApiMessage request = route.read(frame, version);
             long now = dispatcher.clock().nanoTime();
             Exchange exchange = new Exchange(route, version, header.correlationId(), frame, frameBytes, now);
+            client.received(principal, clientAddress, header.clientId(), frameBytes, now);
+            if (!listed) {
+                introduce(request);
+            }
             accept(exchange, header, request, body);
         } else if (route.api() == ApiKey.API_VERSIONS) {
             answerUnsupportedApiVersions(route, header, frame, frameBytes);
         } else {
             refuse(frame, route.api().title() + " version " + version + ", which is not supported");
+        }
+    }
+
+    /** ApiVersions may precede the login, so only another request shows who the client is. */
+    private void introduce(ApiMessage request) {
+        if (request instanceof ApiVersionsRequest versions) {
+            client.setSoftware(versions.clientSoftwareName(), versions.clientSoftwareVersion());
+        } else if (!peer && !closed) {
+            listed = true;
+            dispatcher.table().clients().add(id, client);
         }
     }
 
@@ -317,6 +345,7 @@ final class KafkaConnection implements ConnectionHandler {
     private void sendCounted(ByteBuf response) {
         boolean large = !peer && !closed && response.readableBytes() > UnsentResponses.SMALL_FETCH_BYTES;
         int bytes = large ? connection.memoryBytes(response) : 0;
+        client.sent(response.readableBytes());
         connection.send(response);
         if (bytes > 0 && !connection.isWritable()) {
             unsentBytes += bytes;

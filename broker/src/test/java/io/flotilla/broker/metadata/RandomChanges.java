@@ -73,7 +73,10 @@ final class RandomChanges {
             case 4 -> config(ConfigResource.BROKER, random.nextBoolean() ? "" : "" + random.nextInt(BROKERS));
             case 8 -> aclChange();
             case 5, 6, 7 -> brokerChange(state);
-            case 16 -> config(ConfigResource.GROUP, "group-" + random.nextInt(3));
+            case 16 ->
+                config(
+                        random.nextBoolean() ? ConfigResource.GROUP : ConfigResource.CLIENT_METRICS,
+                        "name-" + random.nextInt(3));
             case 15 -> quotaChange();
             default -> topicChange(state);
         };

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and changes the settings of topics, groups and brokers. Failures are {@link ClientException}s. For one thread. */
+/** Reads and changes the settings of topics, groups, subscriptions and brokers. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
 public final class Configs {
     private static final byte SET = 0;
@@ -33,6 +33,8 @@ public final class Configs {
     public enum Resource {
         TOPIC("topic", 2, 1),
         GROUP("group", 32, 8),
+        /** To clients' metrics. */
+        SUBSCRIPTION("subscription", 16, 7),
         BROKER("broker", 4, 2),
         /** Its name is empty. */
         ALL_BROKERS("all brokers", 4, 3);
@@ -53,7 +55,7 @@ public final class Configs {
             return switch (this) {
                 case TOPIC -> operation.onTopic(name);
                 case GROUP -> operation.onGroup(name);
-                case BROKER, ALL_BROKERS -> operation.onCluster();
+                case SUBSCRIPTION, BROKER, ALL_BROKERS -> operation.onCluster();
             };
         }
     }

@@ -55,6 +55,8 @@ class ConsoleScreenshotsTest {
             "?id=billing&to=start",
             "/transaction",
             "?id=checkout",
+            "/client",
+            "?user=ANONYMOUS&id=flotilla-console&address=127.0.0.1",
             "/schema",
             "?subject=orders-value",
             "/users/delete",

@@ -29,7 +29,9 @@ import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
 import io.flotilla.wire.message.DescribeBalanceRequest;
+import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
+import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
@@ -51,6 +53,7 @@ import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForwardRequest;
+import io.flotilla.wire.message.GetTelemetrySubscriptionsRequest;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.InitProducerIdRequest;
@@ -75,6 +78,7 @@ import io.flotilla.wire.message.PeerFrameRequest;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProducerIdBlockRequest;
+import io.flotilla.wire.message.PushTelemetryRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
 import io.flotilla.wire.message.ReadShareStateRequest;
@@ -164,6 +168,8 @@ public enum ApiKey {
     LIST_TRANSACTIONS(ListTransactionsRequest.API),
     CONSUMER_GROUP_HEARTBEAT(ConsumerGroupHeartbeatRequest.API),
     CONSUMER_GROUP_DESCRIBE(ConsumerGroupDescribeRequest.API),
+    GET_TELEMETRY_SUBSCRIPTIONS(GetTelemetrySubscriptionsRequest.API),
+    PUSH_TELEMETRY(PushTelemetryRequest.API),
     LIST_CONFIG_RESOURCES(ListConfigResourcesRequest.API),
     DESCRIBE_TOPIC_PARTITIONS(DescribeTopicPartitionsRequest.API),
     SHARE_GROUP_HEARTBEAT(ShareGroupHeartbeatRequest.API),
@@ -190,6 +196,8 @@ public enum ApiKey {
     READ_COMMITTED(ReadCommittedRequest.API),
     RANGE_CHECKSUM(RangeChecksumRequest.API),
     MEASURE_LAG(MeasureLagRequest.API),
+    DESCRIBE_CLIENTS(DescribeClientsRequest.API),
+    DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API),
     DESCRIBE_TRAFFIC(DescribeTrafficRequest.API),
     ADDRESS_TICKET(AddressTicketRequest.API),
     SET_CLIENT_ADDRESS(SetClientAddressRequest.API),

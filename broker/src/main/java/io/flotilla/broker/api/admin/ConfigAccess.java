@@ -12,6 +12,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
+import io.flotilla.broker.telemetry.subscription.Subscription;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
@@ -60,6 +61,7 @@ final class ConfigAccess {
                     switch (configType) {
                         case ConfigResource.TOPIC -> "TOPIC";
                         case ConfigResource.GROUP -> "GROUP";
+                        case ConfigResource.CLIENT_METRICS -> "CLIENT_METRICS";
                         case ConfigResource.BROKER -> "BROKER";
                         case ConfigResource.BROKER_LOGGER -> "BROKER_LOGGER";
                         default -> "UNKNOWN";
@@ -76,6 +78,7 @@ final class ConfigAccess {
         boolean harmless = configType == ConfigResource.BROKER_LOGGER
                 || (configType == ConfigResource.TOPIC && TopicProperties.all().containsKey(name))
                 || (configType == ConfigResource.GROUP && GroupKeys.all().containsKey(name))
+                || (configType == ConfigResource.CLIENT_METRICS && Subscription.property(name) != null)
                 || (broker != null
                         && broker.type() != ValueType.PASSWORD
                         && !RemoteStorageProperties.mayHoldCredentials(name));

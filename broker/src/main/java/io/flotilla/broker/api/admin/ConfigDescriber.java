@@ -8,6 +8,7 @@ import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Setting;
 import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.broker.telemetry.subscription.Subscription;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import io.flotilla.wire.message.DescribeConfigsResponse.Synonym;
@@ -39,6 +40,17 @@ final class ConfigDescriber {
     Config group(GroupKey<?> key, SortedMap<String, String> set) {
         List<Setting> settings = key.settings(set, layers);
         return entry(key.property(), settings.get(0), settings, false);
+    }
+
+    /** @param value what is set on the subscription, or null. As in Kafka, the default is no synonym. */
+    Config subscription(Property<?> property, String value) {
+        if (value == null) {
+            Setting byDefault = new Setting(property.name(), property.defaultText(), ConfigSource.DEFAULT_CONFIG);
+            return entry(property, byDefault, List.of(), false);
+        }
+        Setting setting = new Setting(
+                property.name(), Subscription.normalized(property, value), ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG);
+        return entry(property, setting, List.of(setting), false);
     }
 
     /** A property of this broker. */

@@ -16,6 +16,7 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.telemetry.subscription.Subscription;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
@@ -114,6 +115,8 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
                     configs.add(describer.group(key, image.groupConfigs(resource.name())));
                 }
             });
+        } else if (resource.type() == ConfigResource.CLIENT_METRICS) {
+            configs.addAll(subscription(image, describer, resource.name(), wanted));
         } else if (resource.isAllBrokers()) {
             image.clusterConfigs().forEach((name, value) -> {
                 Property<?> property = BrokerSettings.find(name);
@@ -138,6 +141,18 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
             });
         }
         return configs;
+    }
+
+    private static List<Config> subscription(
+            MetadataImage image, ConfigDescriber describer, String name, Predicate<String> wanted) {
+        if (name.isEmpty()) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "The name of a subscription must not be empty");
+        }
+        SortedMap<String, String> set = image.clientMetrics().get(name);
+        return Subscription.PROPERTIES.stream()
+                .filter(property -> wanted.test(property.name()))
+                .map(property -> describer.subscription(property, set == null ? null : set.get(property.name())))
+                .toList();
     }
 
     private static TopicInfo topic(MetadataImage image, String name) {

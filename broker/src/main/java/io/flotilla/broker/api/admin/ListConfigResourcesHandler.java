@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * ListConfigResources (KIP-1142): what can be configured. v0 asks for client metrics only, of which there are none; in v1 no
+ * ListConfigResources (KIP-1142): what can be configured. v0 asks for client metrics only; in v1 no
  * types means all of them.
  */
 public final class ListConfigResourcesHandler
         implements Handler<ListConfigResourcesRequest, ListConfigResourcesResponse> {
-    private static final byte CLIENT_METRICS = 16;
-    private static final List<Byte> OTHER_TYPES = List.of(ConfigResource.TOPIC, ConfigResource.GROUP, CLIENT_METRICS);
+    private static final List<Byte> OTHER_TYPES =
+            List.of(ConfigResource.TOPIC, ConfigResource.GROUP, ConfigResource.CLIENT_METRICS);
 
     private static final List<Byte> BROKER_TYPES = List.of(ConfigResource.BROKER, ConfigResource.BROKER_LOGGER);
 
@@ -57,6 +57,11 @@ public final class ListConfigResourcesHandler
         }
         if (all || request.resourceTypes().contains(ConfigResource.GROUP)) {
             image.configuredGroups().forEach(group -> resources.add(new Resource(group, ConfigResource.GROUP)));
+        }
+        if (request.resourceTypes().isEmpty() || request.resourceTypes().contains(ConfigResource.CLIENT_METRICS)) {
+            image.clientMetrics()
+                    .keySet()
+                    .forEach(name -> resources.add(new Resource(name, ConfigResource.CLIENT_METRICS)));
         }
         for (byte type : BROKER_TYPES) {
             if (all || request.resourceTypes().contains(type)) {

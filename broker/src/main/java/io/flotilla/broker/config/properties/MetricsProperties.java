@@ -17,7 +17,41 @@ public final class MetricsProperties {
             .doc("The most series of groups, topics and partitions in one scrape, in this order of priority."
                     + " `flotilla_metrics_dropped_series` counts the rest.");
 
-    static final List<Property<?>> ALL = List.of(PER_PARTITION, MAX_SERIES);
+    public static final Property<Integer> TELEMETRY_MAX_BYTES = Property.integer("telemetry.max.bytes")
+            .range(1, Integer.MAX_VALUE)
+            .byDefault("1048576")
+            .doc("The largest push of client metrics, as it is sent.");
+
+    public static final Property<Integer> TELEMETRY_MAX_DECOMPRESSED_BYTES = Property.integer(
+                    "telemetry.max.decompressed.bytes")
+            .range(1, 64 << 20)
+            .byDefault("8388608")
+            .doc("The largest push of client metrics after decompression.");
+
+    public static final Property<Integer> TELEMETRY_MAX_INSTANCES = Property.integer("telemetry.max.instances")
+            .range(0, 100_000)
+            .byDefault("1000")
+            .doc("The most client instances whose metrics this broker keeps.");
+
+    public static final Property<Integer> TELEMETRY_MAX_SERIES = Property.integer("telemetry.max.series")
+            .range(0, 1_000_000)
+            .byDefault("20000")
+            .doc("The most series of clients that this broker keeps.");
+
+    public static final Property<Integer> TELEMETRY_MAX_INSTANCE_SERIES = Property.integer(
+                    "telemetry.max.series.per.instance")
+            .range(0, 100_000)
+            .byDefault("1000")
+            .doc("The most series of one client instance.");
+
+    static final List<Property<?>> ALL = List.of(
+            PER_PARTITION,
+            MAX_SERIES,
+            TELEMETRY_MAX_BYTES,
+            TELEMETRY_MAX_DECOMPRESSED_BYTES,
+            TELEMETRY_MAX_INSTANCES,
+            TELEMETRY_MAX_SERIES,
+            TELEMETRY_MAX_INSTANCE_SERIES);
 
     private MetricsProperties() {}
 }

@@ -12,6 +12,8 @@ public enum ConfigSource {
     STATIC_BROKER_CONFIG(4),
     /** Set by nobody. */
     DEFAULT_CONFIG(5),
+    /** Set on the subscription to client metrics. */
+    DYNAMIC_CLIENT_METRICS_CONFIG(7),
     /** Set on the group. */
     DYNAMIC_GROUP_CONFIG(8);
 

@@ -133,8 +133,7 @@ class DescribeConfigsHandlerTest {
     @Test
     void aRefusalNamesWhatWasAskedFor() {
         assertThat(result((byte) 8, "1").errorMessage()).contains("the loggers of broker '1'");
-        assertThat(result((byte) 16, "m").errorMessage()).endsWith("not client metrics");
-        assertThat(result((byte) 16, "m").errorMessage()).endsWith("not client metrics");
+        assertThat(result((byte) 64, "m").errorMessage()).endsWith("not resources of type 64");
     }
 
     @Test

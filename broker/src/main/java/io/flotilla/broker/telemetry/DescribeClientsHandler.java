@@ -1,0 +1,59 @@
+package io.flotilla.broker.telemetry;
+
+import io.flotilla.broker.clients.ConnectedClients;
+import io.flotilla.broker.env.FairWorkers;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeClientsRequest;
+import io.flotilla.wire.message.DescribeClientsResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** DescribeClients (32084): the clients that are connected to this broker. */
+public final class DescribeClientsHandler implements Handler<DescribeClientsRequest, DescribeClientsResponse> {
+    private final ClientCensus census;
+    private final Supplier<ConnectedClients> clients;
+    private final FairWorkers worker;
+
+    /** @param worker runs one task at a time */
+    public DescribeClientsHandler(ClientCensus census, Supplier<ConnectedClients> clients, FairWorkers worker) {
+        this.census = census;
+        this.clients = clients;
+        this.worker = worker;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_CLIENTS;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<DescribeClientsRequest, DescribeClientsResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
+    }
+
+    @Override
+    public DescribeClientsResponse error(
+            RequestContext context, DescribeClientsRequest request, ErrorCode error, String message) {
+        return DescribeClientsResponse.builder().errorCode(error.code()).build();
+    }
+
+    @Override
+    public CompletableFuture<DescribeClientsResponse> handle(RequestContext context, DescribeClientsRequest request) {
+        return Turns.take(worker, context.principal().name(), () -> census.take(clients.get(), request));
+    }
+}

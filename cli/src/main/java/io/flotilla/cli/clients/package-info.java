@@ -1,0 +1,5 @@
+/** {@code flotilla client}. */
+@NullMarked
+package io.flotilla.cli.clients;
+
+import org.jspecify.annotations.NullMarked;
