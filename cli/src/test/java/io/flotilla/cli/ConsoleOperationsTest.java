@@ -91,6 +91,9 @@ class ConsoleOperationsTest {
         assertThat(cost("/topics?q=orders", "DescribeLogDirs"))
                 .as("a replica's size has over 20 bytes")
                 .isLessThan(PARTITIONS * 10);
+        assertThat(cost("/topics/prices", "Metadata"))
+                .as("only the search for coordinators lists all topics; a partition's metadata has 26 bytes")
+                .isLessThan(PARTITIONS * 26 * 2);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.flotilla.cli.ConsoleFixture.Visitor;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Producer;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.testing.Await;
 import io.flotilla.wire.record.Compression;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -86,6 +87,7 @@ class ConsoleRecordsTest {
         "/0/121,                     has no record at offset 121",
         "?from=offset&at=-1,         is not an offset",
         "?from=time&at=yesterday,    is not a time",
+        "?from=time&at=1h&zone=Mars, does not know the time zone",
         "?partition=1,               a range within 0-0",
         "/download?as=xml,           must be jsonl or csv",
         "/download?as=csv,           INCOMPLETE: Offsets 120 to 120 of partition 0 are too large",
@@ -135,6 +137,29 @@ class ConsoleRecordsTest {
                             .body())
                     .contains("1 match in", "OffsetCommit", "U+202E")
                     .doesNotContain("\u202e");
+            assertThat(visitor.get("/topics/txn").body()).contains("/group?id=billing");
+        }
+    }
+
+    @Test
+    void aRecordFarFromItsMarkerIsUnconfirmedUntilTheEarlierTransactionEnds() throws Exception {
+        create("far", 1);
+        try (KafkaProducer<String, String> earlier = transactional("earlier");
+                KafkaProducer<String, String> large = transactional("large")) {
+            earlier.beginTransaction();
+            earlier.send(new ProducerRecord<>("far", "open")).get();
+            large.beginTransaction();
+            for (int i = 0; i < 12; i++) {
+                large.send(new ProducerRecord<>("far", "x".repeat(900_000))).get();
+            }
+            large.abortTransaction();
+            String record = "/topics/far/records/0/1";
+            Await.until(
+                    "the marker is written", () -> visitor.get(record).body().contains(">Unconfirmed<"));
+
+            earlier.commitTransaction();
+            Await.until(
+                    "the abort is reported", () -> visitor.get(record).body().contains(">Aborted<"));
         }
     }
 

@@ -261,7 +261,8 @@ class SchemasTest {
                 .ok();
 
         assertThat(as(bob, "", "schema list").ok()).isEqualTo("open-value\n");
-        as(bob, "", "schema get private-value").failed();
+        assertThat(as(bob, "", "schema get private-value").failed())
+                .contains("`flotilla acl create --user bob --operation DESCRIBE --topic private`");
         Visitor alice = logIn(consolePort, "alice", "wonder");
         assertThat(alice.get("/schemas").body()).contains("No subjects yet");
         assertThat(alice.get("/schema?subject=private-value").statusCode()).isEqualTo(403);

@@ -130,7 +130,9 @@ class SecurityCommandsTest extends CommandFixture {
         fails("User:eve lacks WRITE on topic sales", "produce sales", eve);
         grantWhatIsMissing("READ on topic sales", "consume sales --from-beginning --until-end", eve);
         fails("User:eve lacks WRITE on topic sales", "produce sales", eve);
-        assertThat(err()).doesNotContain("producer id");
+        assertThat(err())
+                .contains("`flotilla acl create --user eve --operation WRITE --topic sales`")
+                .doesNotContain("producer id");
         fails("User:eve lacks READ on group g", "consume sales --group g", eve);
         prints("PARTITION", "topic describe sales", eve);
         assertThat(err()).contains("the settings are left out");

@@ -88,6 +88,12 @@ class TieredTopicCommandsTest extends CommandFixture {
     private void fill() {
         output(
                 "topic create history -p 1 -c segment.bytes=20000 -c remote.storage.enable=true -c local.retention.ms=1");
+        Await.until(
+                "Raft has written its first entry",
+                () -> json("topic list").get(0).get("bytes").asLong() > 0);
+        JsonNode empty = json("topic list").get(0);
+        assertThat(empty.get("totalBytes").asLong())
+                .isEqualTo(empty.get("bytes").asLong());
         try (KafkaClient client = KafkaClient.connect(address, 15_000);
                 Producer producer = new Producer(client, "history", (short) -1, Compression.NONE)) {
             for (int i = 0; i < RECORDS; i++) {

@@ -70,7 +70,7 @@ class TopicShorthandsTest {
     void oneRefusedTopicDoesNotStopTheOthers() {
         output("topic create b-1");
         assertThat(run("", "topic create b-1 b-2")).isEqualTo(1);
-        assertThat(out()).contains("Created topic b-2");
+        assertThat(out()).contains("Created topic b-2: 1 partition,");
         assertThat(err()).contains("1 of 2 topics failed: b-1");
         assertThat(run("", "topic create b-3 -c retention.ms=1d segment.ms=1d")).isEqualTo(2);
     }

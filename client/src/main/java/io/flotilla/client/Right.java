@@ -77,14 +77,18 @@ public record Right(Operation operation, Resource resource, String name) {
      */
     public String lackedBy(@Nullable String user) {
         String lack = (user == null ? "the user" : "User:" + printable(user)) + " lacks " + this;
+        return lack + "; an administrator grants it with `" + command(user) + "`";
+    }
+
+    /** Returns the command that grants this right to a user, who is named as for {@link #lackedBy}. */
+    public String command(@Nullable String user) {
         if (!canBeGranted(name) || (user != null && !canBeGranted(user))) {
-            return lack + "; an administrator grants it with `flotilla acl create`";
+            return "flotilla acl create";
         }
         // The option strips one "User:".
         String who = user == null ? "NAME" : user.startsWith("User:") ? "User:" + user : user;
-        return "%s; an administrator grants it with `flotilla acl create %s --operation %s %s`"
+        return "flotilla acl create %s --operation %s %s"
                 .formatted(
-                        lack,
                         argument("--user", who),
                         operation,
                         resource == Resource.CLUSTER ? resource.option : argument(resource.option, name));

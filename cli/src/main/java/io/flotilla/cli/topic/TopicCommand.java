@@ -7,6 +7,7 @@ import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
@@ -83,8 +84,8 @@ public final class TopicCommand implements Runnable {
                 CreateTopicsResponse.Topic created =
                         new Topics(client).create(name, partitions, replicationFactor, settings);
                 out().printf(
-                                "Created topic %s: %d partitions, replication factor %d%n",
-                                name, created.numPartitions(), created.replicationFactor());
+                                "Created topic %s: %s, replication factor %d%n",
+                                name, Amounts.count(created.numPartitions(), "partition"), created.replicationFactor());
                 warnOfTwoReplicas(created.replicationFactor(), spec);
             });
         }

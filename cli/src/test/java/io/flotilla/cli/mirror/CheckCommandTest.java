@@ -58,7 +58,9 @@ class CheckCommandTest extends CommandFixture {
             assertThat(little.findValuesAsText("problem").toString())
                     .contains("ACLs", "SCRAM users", "quotas", "broker settings", "settings of topics", "hide topics");
             assertThat(little.findValuesAsText("advice").toString())
-                    .contains("DESCRIBE on the cluster", "DESCRIBE_CONFIGS on these topics");
+                    .contains("DESCRIBE on the cluster", "DESCRIBE_CONFIGS on these topics")
+                    .contains("`flotilla acl create --user guest --operation DESCRIBE --cluster`")
+                    .contains("`flotilla acl create --user guest --operation READ --topic TOPIC`");
 
             run(1, "mirror check --source " + source.address());
             assertThat(err()).contains("requires a login", "--source-config");

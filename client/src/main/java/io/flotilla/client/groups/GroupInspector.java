@@ -10,6 +10,7 @@ import io.flotilla.client.groups.Memberships.Membership;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,13 @@ final class GroupInspector {
     }
 
     GroupInspector(KafkaClient client) {
+        this(client, client.metadata(null, false).topics());
+    }
+
+    /** Knows only these topics, so the caller must want the progress in no other. */
+    GroupInspector(KafkaClient client, List<MetadataResponse.Topic> topics) {
         this.client = client;
-        this.directory = new TopicDirectory(client.metadata(null, false).topics());
+        this.directory = new TopicDirectory(topics);
     }
 
     /** Adds those of the groups that exist with this type, and says whether there were any. */

@@ -9,6 +9,7 @@ import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteGroupsResponse;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
+import io.flotilla.wire.message.MetadataResponse;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -67,17 +68,20 @@ public final class Groups {
 
     /** Like {@link #describeAll} for some groups, but leaves out those whose coordinator is down or refuses. */
     public List<Group> describeAvailable(List<Listed> groups) {
+        if (groups.isEmpty()) {
+            return List.of();
+        }
         GroupInspector inspector = client.retrying(() -> new GroupInspector(client));
         batches(groups).forEach(batch -> addAvailable(inspector, batch));
         return inspector.groups();
     }
 
     /** Describes the available groups that read a topic, with their progress in that topic alone. */
-    public Partial<Group> reading(String topic) {
+    public Partial<Group> reading(MetadataResponse.Topic topic) {
         Partial<Listed> all = listAvailable();
-        GroupInspector inspector = client.retrying(() -> new GroupInspector(client));
+        GroupInspector inspector = new GroupInspector(client, List.of(topic));
         batches(all.items()).forEach(batch -> addAvailable(inspector, batch));
-        List<Group> readers = inspector.groups(partition -> partition.topic().equals(topic)).stream()
+        List<Group> readers = inspector.groups(partition -> partition.topic().equals(topic.name())).stream()
                 .filter(group -> !group.partitions().isEmpty())
                 .toList();
         return new Partial<>(readers, all.missingBrokers(), all.leaderless());

@@ -10,6 +10,7 @@ import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The findings about single brokers and their disks. */
@@ -96,12 +97,24 @@ final class BrokerChecks {
                 || (replica.state() == ReplicaCodes.NOT_OPENED && replica.problem() != null);
     }
 
+    /** One finding for all brokers. Their reasons may name different objects, so it quotes only the first. */
     static Stream<Finding> objectStore(ClusterState cluster) {
-        return cluster.brokers().stream()
+        List<Broker> affected = cluster.brokers().stream()
                 .filter(broker -> broker.storeProblem() != null)
-                .map(broker -> new Finding(
-                        Kind.STORE_UNREACHABLE,
-                        "Broker %d cannot use the object store: %s".formatted(broker.id(), broker.storeProblem())));
+                .toList();
+        if (affected.isEmpty()) {
+            return Stream.empty();
+        }
+        Broker first = affected.get(0);
+        boolean sameReason =
+                affected.stream().map(Broker::storeProblem).distinct().count() == 1;
+        String message = "%s %s cannot use the object store%s: %s"
+                .formatted(
+                        affected.size() == 1 ? "Broker" : "Brokers",
+                        affected.stream().map(broker -> "" + broker.id()).collect(Collectors.joining(", ")),
+                        sameReason ? "" : "; broker " + first.id() + " reports",
+                        first.storeProblem());
+        return Stream.of(new Finding(Kind.STORE_UNREACHABLE, message));
     }
 
     static Stream<Finding> plannedWork(ClusterState cluster) {

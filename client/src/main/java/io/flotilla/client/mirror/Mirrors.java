@@ -96,7 +96,7 @@ public final class Mirrors {
     /** Asks every broker once. Fails if none answers. */
     public MirrorStatus status() {
         requireSupport();
-        MetadataResponse cluster = client.retrying(() -> client.metadata(null, false));
+        MetadataResponse cluster = client.retrying(() -> client.metadata(List.of(), false));
         List<DescribeMirrorsResponse.Link> reports = new ArrayList<>();
         List<Integer> missing = new ArrayList<>();
         for (MetadataResponse.Broker broker : cluster.brokers()) {
@@ -113,7 +113,8 @@ public final class Mirrors {
                 }
             }
         }
-        Map<TopicPartition, Integer> epochs = leaderEpochs(cluster);
+        Map<TopicPartition, Integer> epochs =
+                reports.isEmpty() ? Map.of() : leaderEpochs(client.retrying(() -> client.metadata(null, false)));
         return new MirrorStatus(
                 MirrorReports.merge(reports, (partition, epoch) -> epoch >= epochs.getOrDefault(partition, 0)),
                 List.copyOf(missing));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Adds offsets and sizes to the metadata of topics, with four requests to each broker however many topics there are. */
 @NullMarked
@@ -91,10 +92,7 @@ final class TopicInspector {
         for (var partition : response.partitions()) {
             TopicPartition name = new TopicPartition(directory.name("", partition.topicId()), partition.partition());
             remoteSizes.merge(name, partition.bytes(), Math::max);
-            long total = partition.localOnlyBytes() < 0
-                    ? Math.max(partition.bytes(), sizes.getOrDefault(name, 0L))
-                    : partition.bytes() + partition.localOnlyBytes();
-            tieredTotals.merge(name, total, Math::max);
+            tieredTotals.merge(name, partition.bytes() + Math.max(0, partition.localOnlyBytes()), Math::max);
         }
     }
 
@@ -117,6 +115,15 @@ final class TopicInspector {
                 ends.get(name),
                 sizes.get(name),
                 remoteSizes.get(name),
-                tieredTotals.containsKey(name) ? tieredTotals.get(name) : sizes.get(name));
+                total(name));
+    }
+
+    /** The local size also counts Raft's own entries, which are never uploaded, so it can exceed the size of all records. */
+    private @Nullable Long total(TopicPartition name) {
+        Long tiered = tieredTotals.get(name);
+        if (tiered == null) {
+            return sizes.get(name);
+        }
+        return Math.max(tiered, sizes.getOrDefault(name, 0L));
     }
 }

@@ -155,6 +155,23 @@ public final class Topics {
         return TopicInspector.inspect(client, topics, partition -> false);
     }
 
+    /** Like {@link #sizes()}, for one partition. */
+    public TopicDetails.Partition size(TopicPartition partition) {
+        MetadataResponse.Topic whole = describe(partition.topic());
+        MetadataResponse.Topic part = MetadataResponse.Topic.builder()
+                .name(whole.name())
+                .topicId(whole.topicId())
+                .partitions(whole.partitions().stream()
+                        .filter(each -> each.partitionIndex() == partition.partition())
+                        .toList())
+                .build();
+        if (part.partitions().isEmpty()) {
+            throw ClientException.noSuchPartition(
+                    whole.name(), partition.partition(), whole.partitions().size());
+        }
+        return sizes(List.of(part)).get(0).partitions().get(0);
+    }
+
     /**
      * Returns partitions of a topic, in order, and fails for one that it does not have.
      *

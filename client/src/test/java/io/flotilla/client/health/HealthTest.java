@@ -13,7 +13,9 @@ import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ class HealthTest {
     private final List<Replica> reports = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
     private final List<Integer> down = new ArrayList<>();
-    private String storeProblem;
+    private final Map<Integer, String> storeProblems = new HashMap<>();
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
     private final List<Link> mirrors = new ArrayList<>();
@@ -79,12 +81,24 @@ class HealthTest {
 
     @Test
     void aStoreThatIsAwayIsNamedWithItsReason() {
-        storeProblem = "connection refused";
+        storeProblems.put(1, "connection refused");
         Health health = Health.of(cluster());
         assertThat(health.findings())
                 .extracting(Finding::message)
                 .containsExactly("Broker 1 cannot use the object store: connection refused");
         assertThat(health.status()).isEqualTo(Health.Status.DEGRADED);
+    }
+
+    @Test
+    void aStoreOutageIsOneFindingForAllBrokers() {
+        storeProblems.putAll(Map.of(2, "refused", 4, "refused"));
+        assertThat(Health.of(cluster()).findings())
+                .extracting(Finding::message)
+                .containsExactly("Brokers 2, 4 cannot use the object store: refused");
+        storeProblems.put(3, "timed out");
+        assertThat(Health.of(cluster()).findings())
+                .extracting(Finding::message)
+                .containsExactly("Brokers 2, 3, 4 cannot use the object store; broker 2 reports: refused");
     }
 
     @Test
@@ -201,7 +215,7 @@ class HealthTest {
                         !down.contains(id),
                         id == 1 ? disks : List.of(),
                         id == 1 ? reports : List.of(),
-                        id == 1 ? storeProblem : null))
+                        storeProblems.get(id)))
                 .toList();
         return new ClusterState(
                 "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), mirrors, unread);

@@ -65,11 +65,7 @@ public final class PartitionMove {
     private static Response show(Visit visit) {
         visit.may().requireOnCluster(Operation.ALTER);
         TopicPartition name = partition(visit);
-        Topics topics = new Topics(visit.client());
-        TopicDetails.Partition partition = topics.sizes(List.of(topics.describe(name.topic())))
-                .get(0)
-                .partitions()
-                .get(name.partition());
+        TopicDetails.Partition partition = new Topics(visit.client()).size(name);
         List<Balancing.Broker> brokers = new Balancing(visit.client()).status().brokers();
         Reassignments.Move moving = new Reassignments(visit.client())
                 .inProgress(List.of(name)).stream().findFirst().orElse(null);

@@ -19,8 +19,14 @@ final class SearchRegex {
     private static final Pattern COUNT = Pattern.compile("([)*+?]|\\\\E)?\\{(\\d{1,4})(?:,(\\d{0,4}))?\\}");
 
     private final Pattern pattern;
+    private final Duration maxTimePerText;
 
     SearchRegex(String expression) {
+        this(expression, MAX_TIME_PER_TEXT);
+    }
+
+    SearchRegex(String expression, Duration maxTimePerText) {
+        this.maxTimePerText = maxTimePerText;
         if (copies(expression) > MAX_COPIES) {
             throw tooLarge();
         }
@@ -59,7 +65,7 @@ final class SearchRegex {
     }
 
     /** RE2's time is linear, but a long expression on megabytes still takes minutes. */
-    private static final class TimedText implements CharSequence {
+    private final class TimedText implements CharSequence {
         private final String text;
         private final long startNanos = System.nanoTime();
         private int reads;
@@ -70,8 +76,8 @@ final class SearchRegex {
 
         @Override
         public char charAt(int index) {
-            if (++reads % READS_PER_CLOCK_CHECK == 0 && System.nanoTime() - startNanos > MAX_TIME_PER_TEXT.toNanos()) {
-                throw Refusal.badInput("The regular expression took more than " + MAX_TIME_PER_TEXT.toSeconds()
+            if (++reads % READS_PER_CLOCK_CHECK == 0 && System.nanoTime() - startNanos > maxTimePerText.toNanos()) {
+                throw Refusal.badInput("The regular expression took more than " + maxTimePerText.toSeconds()
                         + " s for one record. Simplify it, or search for text.");
             }
             return text.charAt(index);

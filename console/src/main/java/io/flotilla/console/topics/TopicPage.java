@@ -82,7 +82,7 @@ public final class TopicPage {
         TopicDetails topic = topics.details(
                 metadata, Set.copyOf(numbers.items()), visit.may().onCluster(Operation.DESCRIBE));
         Part<Readers> readers = Part.load(() -> visit.memory()
-                .cached("readers of " + name, Readers.class, READERS_MAX_AGE, () -> readers(visit, name)));
+                .cached("readers of " + name, Readers.class, READERS_MAX_AGE, () -> readers(visit, metadata)));
         List<TopicDetails.Partition> shown =
                 numbers.items().stream().map(topic.partitions()::get).toList();
         List<Integer> up = new BrokerConfigs(visit.client()).brokers();
@@ -99,7 +99,7 @@ public final class TopicPage {
                 .orElse(null);
     }
 
-    private static Readers readers(Visit visit, String topic) {
+    private static Readers readers(Visit visit, MetadataResponse.Topic topic) {
         Partial<Group> found = new Groups(visit.client()).reading(topic);
         List<Group> groups = found.items().stream()
                 .sorted(Comparator.comparingLong(group -> -Objects.requireNonNullElse(group.lag(), 0L)))

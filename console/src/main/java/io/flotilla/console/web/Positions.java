@@ -3,6 +3,8 @@ package io.flotilla.console.web;
 import io.flotilla.client.Position;
 import io.flotilla.client.TimeParser;
 import java.time.Clock;
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +18,7 @@ public final class Positions {
 
     /**
      * Reads a choice of {@code start}, {@code end} (the default), {@code offset} or {@code time}, and the field {@code at}.
+     * A time is in the zone that the field {@code zone} names, or else in UTC.
      *
      * @param choice the name of the field that holds the choice
      */
@@ -25,7 +28,7 @@ public final class Positions {
             case "", "end" -> new Position.End();
             case "start" -> new Position.Start();
             case "offset" -> offset(at);
-            case "time" -> time(at);
+            case "time" -> time(at, visit.text("zone"));
             default -> throw Refusal.badInput("'" + choice + "' must be start, end, offset or time.");
         };
     }
@@ -57,13 +60,24 @@ public final class Positions {
         return new Position.Offset(Long.parseLong(digits));
     }
 
-    /** Pages show UTC, so a time copied from one means the same here. */
-    private static Position time(String text) {
+    /** A time copied from a page may end in {@code UTC}. */
+    private static Position time(String text, String zone) {
+        String bare = text.replaceFirst(" UTC$", "");
+        Clock clock = zone.isEmpty() || !bare.equals(text) ? Clock.systemUTC() : clockIn(zone);
         try {
-            return new Position.Time(new TimeParser(Clock.systemUTC()).parse(text.replaceFirst(" UTC$", "")));
+            return new Position.Time(new TimeParser(clock).parse(bare));
         } catch (IllegalArgumentException e) {
-            throw Refusal.badInput("'" + text
-                    + "' is not a time; write 2026-03-01 12:00 (UTC), or an age such as 30s, 15m, 2h or 7d.");
+            throw Refusal.badInput(
+                    "'" + text + "' is not a time; write 2026-03-01 12:00, or an age such as 30s, 15m, 2h or 7d.");
+        }
+    }
+
+    private static Clock clockIn(String zone) {
+        try {
+            return Clock.system(ZoneId.of(zone));
+        } catch (DateTimeException e) {
+            throw Refusal.badInput(
+                    "The broker does not know the time zone '" + zone + "'; write 2026-03-01 12:00 UTC.");
         }
     }
 }

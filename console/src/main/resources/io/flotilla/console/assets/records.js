@@ -15,6 +15,7 @@ export async function load(url) {
 
 const utcButton = document.getElementById("utc");
 const inUtc = () => localStorage.getItem("times") === "utc";
+const zone = () => (inUtc() ? "UTC" : Intl.DateTimeFormat().resolvedOptions().timeZone);
 const clock = date => date.toISOString().replace("T", " ").slice(0, -1);
 
 function offset(minutes) {
@@ -36,15 +37,24 @@ export function showTimes() {
   }
   if (utcButton) {
     utcButton.ariaPressed = String(utc);
-    document.getElementById("zone").textContent = `Time (${utc ? "UTC" : Intl.DateTimeFormat().resolvedOptions().timeZone})`;
+    document.getElementById("zone").textContent = `Time (${zone()})`;
   }
+}
+
+/** Makes the field "From a time" take times as the table shows them. */
+function askInShownZone() {
+  const label = document.getElementById("at-zone");
+  if (label) label.textContent = document.querySelector("[name=zone]").value = zone();
 }
 
 utcButton?.addEventListener("click", () => {
   localStorage.setItem("times", inUtc() ? "local" : "utc");
   showTimes();
+  askInShownZone();
 });
 showTimes();
+// The time in a link keeps the zone in which it was written.
+if (new URLSearchParams(location.search).get("from") !== "time") askInShownZone();
 
 // Copying
 

@@ -8,6 +8,7 @@ import io.flotilla.client.records.RecordFilter;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,14 @@ class FiltersTest {
     @CsvSource({"(?=a),'',is invalid", "((a{999}){999}){999},'',repeats too much", "'',a = b c,is not a condition"})
     void badInputSaysWhatIsWrong(String regex, String fields, String message) {
         assertThatThrownBy(() -> Filters.of(regex, "regex", fields)).hasMessageContaining(message);
+    }
+
+    @Test
+    void aRegularExpressionStopsWithinARecordWhenItsTimeIsUp() {
+        String text = "a".repeat(20_000) + "7";
+        assertThat(new SearchRegex("\\d", Duration.ofHours(1)).isFoundIn(text)).isTrue();
+        assertThatThrownBy(() -> new SearchRegex("\\d", Duration.ZERO).isFoundIn(text))
+                .hasMessageContaining("for one record. Simplify it");
     }
 
     @Test

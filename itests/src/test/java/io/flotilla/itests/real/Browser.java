@@ -2,10 +2,14 @@ package io.flotilla.itests.real;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.flotilla.client.tls.CertificateAuthority.Identity;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,8 +34,30 @@ final class Browser implements AutoCloseable {
 
     /** Starts the browser, or skips the test if there is none. */
     Browser() {
-        ChromeOptions options = new ChromeOptions()
-                .setBinary(program("chromium"))
+        this(new ChromeOptions(), Map.of());
+    }
+
+    /** Starts a browser that presents a certificate to one origin without asking. It keeps its files under {@code home}. */
+    static Browser withCertificate(Identity identity, String origin, Path home) throws IOException {
+        String database = "sql:" + Files.createDirectories(home.resolve(".pki/nssdb"));
+        Path keys = Files.write(home.resolve("keys.p12"), identity.keyStore("PKCS12", "secret"));
+        Command.of(program("certutil").toString(), "-N", "--empty-password", "-d", database)
+                .run()
+                .orFail();
+        Command.of(program("pk12util").toString(), "-i", keys.toString(), "-W", "secret", "-d", database)
+                .run()
+                .orFail();
+        ChromeOptions options = new ChromeOptions().addArguments("--user-data-dir=" + home.resolve("profile"));
+        options.setExperimentalOption(
+                "prefs",
+                Map.of(
+                        "profile.content_settings.exceptions.auto_select_certificate",
+                        Map.of(origin + ",*", Map.of("setting", Map.of("filters", List.of(Map.of()))))));
+        return new Browser(options, Map.of("HOME", home.toString()));
+    }
+
+    private Browser(ChromeOptions options, Map<String, String> environment) {
+        options.setBinary(program("chromium"))
                 .addArguments(
                         "--headless",
                         "--disable-gpu",
@@ -50,6 +76,7 @@ final class Browser implements AutoCloseable {
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(program("chromedriver"))
+                        .withEnvironment(environment)
                         .build(),
                 options);
     }
@@ -59,7 +86,9 @@ final class Browser implements AutoCloseable {
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst();
-        assumeTrue(found.isPresent(), name + " is not on the PATH; install Debian's chromium and chromium-driver");
+        assumeTrue(
+                found.isPresent(),
+                name + " is not on the PATH; install Debian's chromium, chromium-driver and libnss3-tools");
         return found.orElseThrow().toFile();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.console.Console;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +17,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
+import no.nav.security.mock.oauth2.MockOAuth2Server;
+import no.nav.security.mock.oauth2.OAuth2Config;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.openqa.selenium.JavascriptExecutor;
 
 /**
  * Every page of the console in Chromium, on four brokers of which one is dead, with a tiered topic whose store is absent. Then an
@@ -219,9 +224,46 @@ class ConsoleScreenshotsTest {
         for (String url : VARIANTS) {
             take(url);
         }
+        takeLoginPages();
         screenshots.writeContactSheets();
         failures.addAll(screenshots.problems());
         assertThat(failures).isEmpty();
+    }
+
+    /** The damaged cluster has no logins, so these pages come from brokers of their own. */
+    private static void takeLoginPages() throws Exception {
+        takeLoginPage("login", "Password", Map.of());
+        MockOAuth2Server issuer = new MockOAuth2Server(new OAuth2Config());
+        issuer.start(InetAddress.getLoopbackAddress(), 0);
+        try {
+            takeLoginPage(
+                    "login-sso",
+                    "Log in with single sign-on",
+                    Map.of(
+                            "sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER",
+                            "sasl.oauthbearer.jwks.endpoint.url",
+                                    issuer.jwksUrl("ours").toString(),
+                            "sasl.oauthbearer.expected.issuer",
+                                    issuer.issuerUrl("ours").toString(),
+                            "sasl.oauthbearer.expected.audience", "flotilla",
+                            "console.oidc.client.id", "console",
+                            "console.oidc.client.secret", "s3cret"));
+        } finally {
+            issuer.shutdown();
+        }
+    }
+
+    private static void takeLoginPage(String name, String text, Map<String, String> properties) throws Exception {
+        Map<String, String> all = new HashMap<>(properties);
+        all.put("console.listener", "127.0.0.1:0");
+        try (SaslBroker broker = new SaslBroker("console-screenshots-" + name, all);
+                Console secured = broker.startConsole()) {
+            browser.open("https://127.0.0.1:" + secured.port() + "/login");
+            browser.awaitText(text);
+            screenshots.take(name);
+            // Cookies ignore ports, and a secure one would shadow that of the other console.
+            browser.driver().manage().deleteAllCookies();
+        }
     }
 
     private static String url(String route) {
@@ -346,5 +388,36 @@ class ConsoleScreenshotsTest {
         browser.submit("Start rebalance");
         Await.untilAsserted(() -> assertThat(cli.json("topic describe lopsided").findValuesAsText("leader"))
                 .contains("2", "4"));
+    }
+
+    /** Its screenshot is the source of {@code docs/images/console.png}. */
+    @Test
+    @Order(8)
+    void showsTheRepairedClusterAsHealthy() throws IOException {
+        // A new session has empty charts.
+        browser.driver().manage().deleteAllCookies();
+        browser.open(console + "/");
+        browser.awaitText("Every broker is up");
+        try (KafkaProducer<String, String> traffic = new Clients(cluster.bootstrap()).producer(Map.of())) {
+            for (int point = 0; point < 15; point++) {
+                long updates = liveUpdates() + 1;
+                Await.until("the charts have another point", () -> {
+                    for (int i = 0; i < 20; i++) {
+                        Future<?> unused = traffic.send(new ProducerRecord<>("orders", "order-" + i, "x".repeat(500)));
+                    }
+                    traffic.flush();
+                    return liveUpdates() >= updates;
+                });
+            }
+        }
+        browser.awaitText("Every broker is up");
+        screenshots.take("healthy");
+    }
+
+    private static long liveUpdates() {
+        return (Long)
+                ((JavascriptExecutor) browser.driver())
+                        .executeScript(
+                                "return performance.getEntriesByType('resource').filter(e => e.initiatorType == 'fetch').length");
     }
 }

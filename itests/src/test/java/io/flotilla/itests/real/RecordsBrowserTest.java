@@ -149,6 +149,31 @@ class RecordsBrowserTest {
     }
 
     @Test
+    void readsFromATimeInTheZoneThatItShows() throws Exception {
+        createTopic("hours");
+        try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
+            for (int hour : List.of(0, 2, 8)) {
+                long time = NEW_YEAR + Duration.ofHours(hour).toMillis();
+                producer.send(new ProducerRecord<>("hours", 0, time, "k", "hour-" + hour))
+                        .get();
+            }
+        }
+        browser.open(topics + "hours/records");
+        chrome.executeScript("localStorage.clear()");
+        chrome.navigate().refresh();
+        browser.choose("from", "A time");
+        browser.type("at", "2026-01-01 07:00");
+        browser.submit("Show");
+        assertThat(browser.find(".at").getText()).contains("Asia/");
+        assertThat(browser.text()).contains("hour-2").doesNotContain("hour-0");
+
+        browser.click("UTC");
+        browser.submit("Show");
+        assertThat(browser.text()).contains("hour-8").doesNotContain("hour-2");
+        browser.click("UTC");
+    }
+
+    @Test
     void searchesOnAndDownloads() throws Exception {
         createTopic("hay");
         clients.produce(new TopicPartition("hay", 0), "=Needle()", "{\"n\":7}");
@@ -175,6 +200,16 @@ class RecordsBrowserTest {
                 "document.querySelector('[data-download=jsonl]').click(); document.querySelector('#download button').click()");
         browser.awaitText("The download was stopped");
         assertThat(downloaded("hay-incomplete.jsonl")).last().asString().startsWith("{\"incomplete\":");
+
+        // Each step counts as half of the limit, so the third does not start.
+        chrome.executeScript("Object.defineProperty(Blob.prototype, 'size', {get: () => 128 * 2 ** 20})");
+        browser.find("[data-download=csv]").click();
+        browser.awaitText("The download reached its limit of 256 MiB at partition 0");
+        assertThat(downloaded("hay-incomplete.csv"))
+                .hasSizeLessThan(1_203)
+                .last()
+                .asString()
+                .startsWith("\"INCOMPLETE: The download reached its limit");
 
         browser.open(topics + "hay/records?q=X&match=nocase");
         browser.awaitText("The page is full.");

@@ -4,6 +4,7 @@ import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.client.Right;
 import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryException.Code;
 import io.flotilla.registry.state.Subject;
@@ -37,13 +38,16 @@ record Rights(Principal principal, Permissions permissions) {
         if (subject.isContext()) {
             requireOnCluster(operation);
         } else if (!permissions.check(operation, ResourceType.TOPIC, topicOf(subject))) {
-            throw denial(operation, "topic '" + topicOf(subject) + "', which subject '" + subject + "' follows");
+            throw denial(
+                    operation,
+                    "topic '" + topicOf(subject) + "', which subject '" + subject + "' follows"
+                            + grant(named(operation).onTopic(topicOf(subject))));
         }
     }
 
     void requireOnCluster(Operation operation) {
         if (!permissions.checkCluster(operation)) {
-            throw denial(operation, "the cluster");
+            throw denial(operation, "the cluster" + grant(named(operation).onCluster()));
         }
     }
 
@@ -59,6 +63,14 @@ record Rights(Principal principal, Permissions permissions) {
                             topicOf(versions.get(0).subject()));
                     return denial(Operation.DESCRIBE, "the topic of any subject that has this schema");
                 });
+    }
+
+    private String grant(Right right) {
+        return "; an administrator grants it with `" + right.command(principal.name()) + "`";
+    }
+
+    private static Right.Operation named(Operation operation) {
+        return Right.Operation.valueOf(operation.name());
     }
 
     private RegistryException denial(Operation operation, String resource) {

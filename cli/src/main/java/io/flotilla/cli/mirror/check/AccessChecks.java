@@ -3,6 +3,8 @@ package io.flotilla.cli.mirror.check;
 import io.flotilla.broker.mirror.rules.MirroredAcls;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.Quotas;
 import io.flotilla.client.admin.Users;
 import io.flotilla.wire.frame.ErrorCode;
@@ -18,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** What a cluster keeps about its clients: ACLs, users, quotas and groups. */
 final class AccessChecks {
-    private static final String DESCRIBE = "DESCRIBE on the cluster";
+    private static final Right DESCRIBE = Operation.DESCRIBE.onCluster();
 
     private AccessChecks() {}
 
@@ -33,7 +35,7 @@ final class AccessChecks {
                                 "The passwords of these SCRAM users cannot be copied.",
                                 "Create each with `flotilla user create`, with the same password if clients keep theirs.",
                                 user)));
-        source.read("quotas", "DESCRIBE_CONFIGS on the cluster", Source.CLUSTER, () -> new Quotas(source.client())
+        source.read("quotas", Operation.DESCRIBE_CONFIGS.onCluster(), Source.CLUSTER, () -> new Quotas(source.client())
                         .list(List.of(), false))
                 .ifPresent(quotas -> quotas.forEach(quota -> findings.add(
                         Level.WARNING,

@@ -3,6 +3,7 @@ package io.flotilla.cli.mirror.check;
 import io.flotilla.broker.mirror.rules.MirroredTopics;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
@@ -31,7 +32,7 @@ public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {
         for (MetadataResponse.Broker broker : source.cluster().brokers()) {
             known |= source.read(
                             "partition sizes, nor see whether ACLs hide topics and groups from this check",
-                            "DESCRIBE on the cluster",
+                            Operation.DESCRIBE.onCluster(),
                             "broker " + broker.nodeId(),
                             () -> addSizes(source, broker.nodeId(), sizes))
                     .isPresent();
@@ -84,7 +85,9 @@ public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {
                                 Level.UNCHECKED,
                                 "missing-right",
                                 "Brokers store these topics, but do not describe them to this user. A link would skip them.",
-                                "Unless they were just created or deleted, grant READ and DESCRIBE_CONFIGS on them.",
+                                "They may just have been created or deleted. "
+                                        + source.grant(Source.onEachTopic(Operation.READ))
+                                        + " A link needs DESCRIBE_CONFIGS too.",
                                 name));
     }
 }

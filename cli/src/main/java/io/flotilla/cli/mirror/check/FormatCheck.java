@@ -2,6 +2,7 @@ package io.flotilla.cli.mirror.check;
 
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
@@ -24,7 +25,7 @@ import java.util.function.DoubleConsumer;
  */
 final class FormatCheck {
     private static final String WHAT = "the message format of partitions";
-    private static final String RIGHT = "READ on their topics";
+    private static final Right RIGHT = Source.onEachTopic(Right.Operation.READ);
 
     private final Source source;
     private final TopicDirectory directory;

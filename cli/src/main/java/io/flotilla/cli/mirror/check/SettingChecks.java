@@ -6,6 +6,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.mirror.rules.MirroredSettings;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
@@ -62,7 +63,10 @@ final class SettingChecks {
 
     private static void unread(Source source, String topic, ClientException cause) {
         source.unread(
-                "the settings of topics, which a link needs too", "DESCRIBE_CONFIGS on these topics", topic, cause);
+                "the settings of topics, which a link needs too",
+                Source.onEachTopic(Operation.DESCRIBE_CONFIGS),
+                topic,
+                cause);
     }
 
     private static void checkCopying(String topic, List<Config> configs, Findings findings) {
@@ -145,7 +149,7 @@ final class SettingChecks {
             source
                     .read(
                             "broker settings, which also show whether delegation tokens are on",
-                            "DESCRIBE_CONFIGS on the cluster",
+                            Operation.DESCRIBE_CONFIGS.onCluster(),
                             "broker " + broker.nodeId(),
                             () -> brokerConfigs(source, broker.nodeId()))
                     .orElse(List.of())

@@ -2,6 +2,7 @@ package io.flotilla.cli.mirror.check;
 
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
@@ -17,8 +18,23 @@ import java.util.function.Supplier;
 record Source(KafkaClient client, MetadataResponse cluster, List<MetadataResponse.Topic> topics, Findings findings) {
     static final String CLUSTER = "the cluster";
 
+    /** Stands for each of the topics that a finding names. */
+    private static final String EACH_TOPIC = "TOPIC";
+
+    static Right onEachTopic(Right.Operation operation) {
+        return operation.onTopic(EACH_TOPIC);
+    }
+
+    /** Returns the advice for a missing right. The source may be Kafka, which the same command can administer. */
+    String grant(Right right) {
+        return "Grant %s at the source, and check again: `%s`."
+                .formatted(
+                        right.resource() == Right.Resource.TOPIC ? right.operation() + " on these topics" : right,
+                        right.command(client.user()));
+    }
+
     /** Returns what was read, or else records that it is unchecked. */
-    <T> Optional<T> read(String what, String right, String name, Supplier<T> reading) {
+    <T> Optional<T> read(String what, Right right, String name, Supplier<T> reading) {
         try {
             return Optional.of(reading.get());
         } catch (ClientException e) {
@@ -27,14 +43,9 @@ record Source(KafkaClient client, MetadataResponse cluster, List<MetadataRespons
         }
     }
 
-    void unread(String what, String right, String name, ClientException cause) {
+    void unread(String what, Right right, String name, ClientException cause) {
         if (cause.isDenial()) {
-            findings.add(
-                    Level.UNCHECKED,
-                    "missing-right",
-                    "The user may not read " + what + ".",
-                    "Grant " + right + " at the source, and check again.",
-                    name);
+            findings.add(Level.UNCHECKED, "missing-right", "The user may not read " + what + ".", grant(right), name);
         } else {
             findings.add(
                     Level.UNCHECKED,

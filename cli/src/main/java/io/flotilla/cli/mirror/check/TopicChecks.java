@@ -4,6 +4,7 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataResponse.Topic;
 import java.util.List;
@@ -29,13 +30,14 @@ final class TopicChecks {
         for (Topic topic : source.topics()) {
             if (topic.errorCode() != ErrorCode.NONE.code()) {
                 ClientException cause = ClientException.of(ErrorCode.of(topic.errorCode()), "describing them", null);
-                source.unread("the partitions of topics", "DESCRIBE on these topics", topic.name(), cause);
+                source.unread(
+                        "the partitions of topics", Source.onEachTopic(Right.Operation.DESCRIBE), topic.name(), cause);
             } else if (!mayRead(topic)) {
                 findings.add(
                         Level.PROBLEM,
                         "missing-right",
                         "The user may not read the records of these topics, so a link with this login copies nothing.",
-                        "Grant READ on them at the source.",
+                        source.grant(Source.onEachTopic(Right.Operation.READ)),
                         topic.name());
             }
             checkReplicas(topic, findings);
