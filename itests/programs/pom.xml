@@ -17,7 +17,7 @@
     <module>kafka-2.8</module>
     <module>kafka-2.8-broker</module>
     <module>kafka-3.9</module>
-    <module>kafka-4.4</module>
+    <module>kafka-4.3</module>
     <module>spark</module>
     <module>spring</module>
   </modules>

@@ -19,10 +19,46 @@ public final class LogTiering {
     private final LogStore store;
     private final LogRules rules;
 
+    /** Uploads end at this offset at the latest. */
+    private final long ceiling;
+
     LogTiering(PartitionLog log, LogStore store) {
+        this(log, store, Long.MAX_VALUE);
+    }
+
+    private LogTiering(PartitionLog log, LogStore store, long ceiling) {
+        this.ceiling = ceiling;
         this.log = log;
         this.store = store;
         this.rules = store.rules();
+    }
+
+    /**
+     * Returns a view whose uploads stop at the first segment that has reached neither lag. A negative lag is never reached.
+     *
+     * @param lagMs the age of the segment's newest record; a record from the future does not wait
+     * @param lagBytes the size of the segments that follow it
+     */
+    public LogTiering delayedBy(long lagMs, long lagBytes, long nowMs) {
+        if (lagMs == 0 || lagBytes == 0) {
+            return this;
+        }
+        List<SegmentInfo> segments = log.segments();
+        long following = segments.stream().mapToLong(SegmentInfo::sizeInBytes).sum();
+        long uploaded = uploadOffset();
+        for (SegmentInfo segment : segments) {
+            following -= segment.sizeInBytes();
+            boolean old = lagMs > 0 && (segment.newestMs() > nowMs || segment.newestMs() <= nowMs - lagMs);
+            if (segment.nextOffset() > uploaded && !old && (lagBytes < 0 || following < lagBytes)) {
+                return new LogTiering(log, store, segment.baseOffset());
+            }
+        }
+        return this;
+    }
+
+    /** The offset from which {@link #delayedBy} holds records back; {@code Long.MAX_VALUE} if it holds none. */
+    public long ceiling() {
+        return ceiling;
     }
 
     /** The first offset that is neither uploaded nor deleted. */
@@ -32,7 +68,9 @@ public final class LogTiering {
 
     /** Records below this offset may be uploaded: they are committed, in this replica's files, and their transactions are decided. */
     private long uploadLimit() {
-        return Math.min(log.lastStableOffset(), log.offsetAfter(Math.max(log.durableIndex(), log.firstIndex() - 1)));
+        return Math.min(
+                Math.min(ceiling, log.lastStableOffset()),
+                log.offsetAfter(Math.max(log.durableIndex(), log.firstIndex() - 1)));
     }
 
     /** Whether this replica has records that continue the manifest and may be uploaded. */

@@ -80,6 +80,45 @@ class TieredStorageTest {
         assertThat(tier.log().localStartOffset()).isPositive();
     }
 
+    @Test
+    void aCopyLagDelaysUploadsAndLocalRetentionWaitsForThem() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        assertThat(tier.set(Map.of("remote.copy.lag.ms", "6000", "local.retention.ms", "5999")))
+                .isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(tier.set(Map.of(
+                        "remote.copy.lag.ms", "6000", "local.retention.ms", "6000", "local.retention.bytes", "-1")))
+                .isEqualTo(ErrorCode.NONE);
+        tier.write(6);
+        tier.cluster.run(1_000);
+        assertThat(tier.store.objects()).isEmpty();
+
+        tier.store.fail(1);
+        tier.cluster.run(8_000);
+        assertThat(tier.log().localStartOffset()).isZero();
+        tier.store.heal();
+        tier.await(() -> tier.log().localStartOffset() == tier.log().logEndOffset());
+        assertThat(tier.log().logStartOffset()).isZero();
+        tier.check();
+    }
+
+    @Test
+    void localRetentionBySizeEndsACopyLagEarly() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        assertThat(tier.set(Map.of("remote.copy.lag.ms", "3600000", "local.retention.bytes", "1000")))
+                .isEqualTo(ErrorCode.NONE);
+        tier.write(12);
+        tier.cluster.run(2_000);
+
+        assertThat(tier.log().localStartOffset())
+                .isPositive()
+                .isEqualTo(tier.log().manifest().endOffset());
+        assertThat(tier.log().manifest().endOffset()).isLessThan(tier.log().logEndOffset());
+        assertThat(tier.log().sizeInBytes() - tier.log().segments().get(0).sizeInBytes())
+                .isLessThan(1000);
+        tier.set(Map.of("remote.copy.lag.bytes", "0"));
+        tier.check();
+    }
+
     /** KAFKA-20732: the newest objects repeat local records. */
     @Test
     void retentionCountsEachByteOnceUnderANewLeader() {

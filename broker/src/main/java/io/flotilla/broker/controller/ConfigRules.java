@@ -84,7 +84,7 @@ final class ConfigRules {
     }
 
     private static GroupKey<?> groupKey(String name) {
-        GroupKey<?> key = GroupKeys.all().get(name);
+        GroupKey<?> key = GroupKeys.find(name);
         if (key == null) {
             throw unknown("group", name, NearestName.of(name, GroupKeys.all().keySet()));
         }

@@ -1,11 +1,16 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.ShareProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.IgnoredSettings;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +29,16 @@ final class NewSettings {
             "index.interval.bytes", 256L,
             "log.index.interval.bytes", 256L);
 
+    /** A broker of format version 3 would ignore these, and as metadata leader refuse every change of a resource that has one. */
+    private static final Set<String> SINCE_FORMAT_4 = Set.of(
+            TopicProperties.MAX_DECOMPRESSED_BYTES.name(),
+            TopicProperties.COPY_LAG_MS.name(),
+            TopicProperties.COPY_LAG_BYTES.name(),
+            UploadProperties.COPY_LAG_MS.name(),
+            UploadProperties.COPY_LAG_BYTES.name(),
+            ShareProperties.DEAD_LETTER_PREFIX.name(),
+            ShareProperties.DEAD_LETTER_AUTO_CREATE.name());
+
     private final ConfigResource resource;
     private final SortedMap<String, String> values = new TreeMap<>();
 
@@ -35,6 +50,11 @@ final class NewSettings {
 
     /** Throws {@link Refusal} if a broker that the cluster may still run could not read a value. */
     void requireReadable(FeatureLevels features) {
+        for (String name : values.keySet()) {
+            if (SINCE_FORMAT_4.contains(name) || name.endsWith(GroupKeys.ASSIGNOR_OFFLOAD)) {
+                Refusal.unlessFormat(name, 4, features);
+            }
+        }
         if (features.formatVersion() >= 2) {
             return;
         }

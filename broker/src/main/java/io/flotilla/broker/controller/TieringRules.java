@@ -11,6 +11,7 @@ import static io.flotilla.broker.config.properties.TopicProperties.RETENTION_MS;
 
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -54,6 +55,18 @@ final class TieringRules {
                 "A compacted topic cannot use tiered storage: remote.storage.enable=true needs cleanup.policy=delete");
         checkLocalRetention(after, LOCAL_RETENTION_MS, RETENTION_MS);
         checkLocalRetention(after, LOCAL_RETENTION_BYTES, RETENTION_BYTES);
+        Tiering tiering = Tiering.of(after, layers);
+        checkCopyLag(after, TopicProperties.COPY_LAG_MS, LOCAL_RETENTION_MS, tiering.localRetentionMs());
+        checkCopyLag(after, TopicProperties.COPY_LAG_BYTES, LOCAL_RETENTION_BYTES, tiering.localRetentionBytes());
+    }
+
+    private void checkCopyLag(
+            Map<String, String> topic, TopicProperty<Long> lag, TopicProperty<Long> local, long localLimit) {
+        long value = lag.value(topic, layers);
+        require(
+                localLimit < 0 || value <= localLimit,
+                "%s=%d must not exceed %s, which is %d: only uploaded segments can leave the disk"
+                        .formatted(lag.name(), value, local.name(), localLimit));
     }
 
     private void checkAvailable(String topic) {

@@ -15,8 +15,8 @@ public enum Feature {
      */
     FORMAT("flotilla.version", 1, 4),
 
-    /** The Kafka release whose protocol the cluster speaks; 30 is 4.3-IV0. Consoles show it as the cluster's version. */
-    KAFKA_METADATA("metadata.version", 30, 30),
+    /** The Kafka release whose protocol the cluster speaks; 30 is 4.3-IV0, and 33 is 4.4-IV2. Consoles show it as the cluster's version. */
+    KAFKA_METADATA("metadata.version", 30, 33),
 
     /**
      * The newest transaction protocol that clients may use; from 2 on, every transaction has its own epoch (KIP-890). Transactions
@@ -27,8 +27,8 @@ public enum Feature {
     /** At 1, consumers may use the consumer group protocol (KIP-848). */
     CONSUMER_GROUPS("group.version", 0, 1),
 
-    /** At 1, consumers may form share groups (KIP-932). */
-    SHARE_GROUPS("share.version", 0, 1),
+    /** At 1, consumers may form share groups (KIP-932). Kafka needs 2 for dead-letter topics (KIP-1191); here they work at 1 too. */
+    SHARE_GROUPS("share.version", 0, 2),
 
     /** At 1, Streams applications may use the streams group protocol (KIP-1071). */
     STREAMS_GROUPS("streams.version", 0, 1);

@@ -8,14 +8,10 @@ import io.flotilla.broker.replica.report.TopicTraffic;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.BatchLimits;
-import io.flotilla.wire.record.Compression;
 import io.netty.buffer.ByteBufAllocator;
 
 /** What any thread may ask of a {@link Replica}: what its loop last published. Only that loop writes the fields. */
 public abstract class ReplicaView implements LedPartition {
-    /** How many times {@code max.message.bytes} a batch may decompress to, where that is above the usual limit. */
-    private static final long MAX_EXPANSION = 64;
-
     final PartitionId id;
     final String name;
     final LogDirectory directory;
@@ -214,12 +210,7 @@ public abstract class ReplicaView implements LedPartition {
                 changed.compact(),
                 changed.logAppendTime() ? Long.MAX_VALUE : changed.timestampBeforeMaxMs(),
                 changed.logAppendTime() ? Long.MAX_VALUE : changed.timestampAfterMaxMs(),
-                maxDecompressedBytes(changed));
-    }
-
-    /** Bounds the time that one batch holds an event loop. Compaction must be able to buffer a batch's records. */
-    private static int maxDecompressedBytes(TopicConfig config) {
-        long scaled = config.compact() ? 0 : Math.min(MAX_EXPANSION * config.maxMessageBytes(), Integer.MAX_VALUE);
-        return (int) Math.max(Compression.MAX_BUFFERED_BYTES, scaled);
+                changed.decompression().batchBytes(),
+                changed.decompression().recordBytes());
     }
 }

@@ -75,6 +75,7 @@ final class TieredPartition {
         if (!leader.isCurrent()) {
             return;
         }
+        uploads.refresh();
         measure();
         if (!busy) {
             long now = services.elapsedMs();

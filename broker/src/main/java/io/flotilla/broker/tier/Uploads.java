@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.LogTiering;
 import io.flotilla.log.PlannedUpload;
@@ -17,9 +18,11 @@ final class Uploads implements Job {
 
     private final Leadership leader;
     private final Replica replica;
-    private final LogTiering log;
     private final TierServices services;
     private final RandomGenerator nonces;
+
+    /** The log without the records that wait for the topic's copy lag, as of the last {@link #refresh}. */
+    private LogTiering log;
 
     /** When this leader first saw the oldest record that it has not uploaded. */
     private long waitingSinceMs = NOT_WAITING;
@@ -35,6 +38,19 @@ final class Uploads implements Job {
     @Override
     public String action() {
         return "upload records";
+    }
+
+    /** Finds the records that have reached the copy lag. Call it before each poll. */
+    void refresh() {
+        Tiering tiering = replica.config().tiering();
+        if (tiering.uploads()) {
+            log = replica.log()
+                    .tiering()
+                    .delayedBy(
+                            tiering.copyLagMs(),
+                            tiering.copyLagBytes(),
+                            services.environment().clock().millis());
+        }
     }
 
     private boolean hasWork() {
@@ -65,7 +81,7 @@ final class Uploads implements Job {
     @Override
     public CompletableFuture<?> run() {
         long plannedMs = services.elapsedMs();
-        long stableOffset = replica.lastStableOffset();
+        long stableOffset = Math.min(replica.lastStableOffset(), log.ceiling());
         PlannedUpload upload = log.nextUpload(
                 leader.origin(),
                 leader.term(),

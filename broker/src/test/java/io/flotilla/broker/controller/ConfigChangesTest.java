@@ -13,6 +13,7 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.RecordType;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -222,6 +224,23 @@ class ConfigChangesTest {
         return GroupConfig.of(
                 controller.image().groupConfigs(groupId),
                 new ConfigLayers(new TreeMap<>(), controller.image().clusterConfigs(), new TreeMap<>(file)));
+    }
+
+    @Test
+    void settingsThatOlderBrokersDoNotKnowWaitForFormat4() {
+        Supplier<List<ErrorCode>> changes = () -> List.of(
+                change(TOPIC, "t", op(SET, "max.decompressed.message.bytes", "1000")),
+                change(TOPIC, "t", op(SET, "remote.copy.lag.ms", "1000")),
+                change(BROKER, "", op(SET, "log.remote.copy.lag.bytes", "1000")),
+                change(BROKER, "", op(SET, "errors.deadletterqueue.topic.name.prefix", "dead.")),
+                change(ConfigResource.GROUP, "g", op(SET, "share.assignor.offload.enable", "false")));
+        upgradeToFormat3();
+        assertThat(changes.get()).doesNotContain(NONE);
+
+        ClusterFeaturesRecord version4 =
+                controller.image().features().with(Map.of(Feature.FORMAT, 4)).toRecord();
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(version4)), version4));
+        assertThat(changes.get()).containsOnly(NONE);
     }
 
     private void upgradeToFormat3() {

@@ -21,8 +21,8 @@ final class JavaClientVersionsTest {
     }
 
     @Test
-    void oneThatIsNewerThanTheBroker(SecuredCluster cluster) throws Exception {
-        tour(cluster, "kafka-4.4", "4.4.0", "consumer");
+    void theLastWithoutTopicIdsInTransactions(SecuredCluster cluster) throws Exception {
+        tour(cluster, "kafka-4.3", "4.3.1", "consumer");
     }
 
     private static void tour(SecuredCluster cluster, String module, String version, String groupProtocol)

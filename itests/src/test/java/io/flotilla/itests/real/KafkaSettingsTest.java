@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.Property;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -73,7 +75,7 @@ class KafkaSettingsTest {
     @Test
     void secretsClassesAndSecuritySettingsAreRefusedUnlessIgnoringThemWeakensNothing() {
         String harmless = "ssl\\.allow\\..*|sasl\\.(kerberos|login|client)\\..*"
-                + "|sasl\\.oauthbearer\\.(assertion|client|scope|jwt\\.retriever|jwks\\.endpoint\\.retry).*";
+                + "|sasl\\.oauthbearer\\.(allow|assertion|client|scope|jwt\\.retriever|jwks\\.endpoint\\.retry).*";
         Set<ConfigDef.Type> unsafeTypes = Set.of(ConfigDef.Type.CLASS, ConfigDef.Type.PASSWORD);
         assertThat(BROKER)
                 .filteredOn(key -> unsafeTypes.contains(key.type)
@@ -92,8 +94,22 @@ class KafkaSettingsTest {
             assertThat(TopicProperties.find(key.name)).as(key.name).isNotNull();
             Property<?> property = TopicProperties.find(key.name).property();
             assertThat(property.type().name()).as(key.name).isEqualTo(key.type.name());
-            assertThat(property.defaultText()).as(key.name).isEqualTo(defaultText(key));
+            // Kafka's limit of 2 GiB would let one client stall the others.
+            boolean ours = key.name.equals("max.decompressed.message.bytes");
+            assertThat(property.defaultText()).as(key.name).isEqualTo(ours ? "67108864" : defaultText(key));
         });
+    }
+
+    @Test
+    void everyGroupSettingIsKnownWithKafkasType() {
+        assertThat(GroupConfig.CONFIG_DEF.configKeys().values())
+                .hasSizeGreaterThan(20)
+                .allSatisfy(key -> {
+                    assertThat(GroupKeys.find(key.name)).as(key.name).isNotNull();
+                    assertThat(GroupKeys.find(key.name).property().type().name())
+                            .as(key.name)
+                            .isEqualTo(key.type.name());
+                });
     }
 
     @Test

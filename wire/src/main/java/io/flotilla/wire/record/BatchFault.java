@@ -3,7 +3,7 @@ package io.flotilla.wire.record;
 /**
  * Everything that can be wrong with a batch, and the Kafka error code a client is told.
  *
- * <p>The codes are those Apache Kafka 4.3 answers to Produce version 3 and later in the same case, except where a
+ * <p>The codes are those Apache Kafka 4.4 answers to Produce version 3 and later in the same case, except where a
  * constant says otherwise. Kafka 4 reads message formats 0 and 1 in a Produce request only far enough to refuse them,
  * with INVALID_RECORD; its UNSUPPORTED_FOR_MESSAGE_FORMAT is for features that an old stored log lacks.
  */
@@ -38,9 +38,9 @@ public enum BatchFault {
     UNKNOWN_COMPRESSION(KafkaCode.UNSUPPORTED_COMPRESSION_TYPE),
     /** Compressed records that do not decompress, though the CRC is right. Kafka fails on most with an unexpected error. */
     DECOMPRESSION_FAILED(KafkaCode.INVALID_RECORD),
-    /** Records larger than the limit once decompressed. Kafka has no such limit; a client splits the batch on this code. */
+    /** Records that together exceed the limit once decompressed. Kafka limits only each record; a client splits the batch on this code. */
     DECOMPRESSED_TOO_LARGE(KafkaCode.MESSAGE_TOO_LARGE),
-    /** Records whose lengths, counts or offsets contradict each other or the header. */
+    /** Records whose lengths, counts or offsets contradict each other or the header, or one that decompresses to too much. */
     MALFORMED_RECORDS(KafkaCode.INVALID_RECORD),
     /** A record without a key for a compacted topic. */
     KEY_MISSING(KafkaCode.INVALID_RECORD),

@@ -8,16 +8,19 @@ package io.flotilla.wire.record;
  * @param timestampBeforeMaxMs {@code message.timestamp.before.max.ms}: how old a record may be
  * @param timestampAfterMaxMs {@code message.timestamp.after.max.ms}: how far in the future a record may be
  * @param maxDecompressedBytes the limit for the records of a compressed batch, once decompressed
+ * @param maxRecordBytes {@code max.decompressed.message.bytes}: the limit for each of them, without its length field
  */
 public record BatchLimits(
         int maxMessageBytes,
         boolean requireKeys,
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,
-        int maxDecompressedBytes) {
+        int maxDecompressedBytes,
+        int maxRecordBytes) {
 
     /** Limits that hold neither keys nor timestamps against a batch. */
     public static BatchLimits ofSize(int maxMessageBytes, int maxDecompressedBytes) {
-        return new BatchLimits(maxMessageBytes, false, Long.MAX_VALUE, Long.MAX_VALUE, maxDecompressedBytes);
+        return new BatchLimits(
+                maxMessageBytes, false, Long.MAX_VALUE, Long.MAX_VALUE, maxDecompressedBytes, Integer.MAX_VALUE);
     }
 }

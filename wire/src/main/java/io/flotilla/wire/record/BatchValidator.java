@@ -162,7 +162,8 @@ public final class BatchValidator {
             return walk(records.wrap(batch), batch.position(), false, limits, now);
         }
         try (RecordStream stream = new RecordStream(batch, limits.maxDecompressedBytes(), window)) {
-            return walk(records.wrap(batch, stream), -RecordBatch.HEADER_BYTES, true, limits, now);
+            return walk(
+                    records.wrap(batch, stream, limits.maxRecordBytes()), -RecordBatch.HEADER_BYTES, true, limits, now);
         } catch (InvalidBatchException e) {
             return reject(e.fault(), RecordBatch.HEADER_BYTES, e.getMessage());
         }

@@ -57,6 +57,7 @@ public final class RecordCursor {
     private int aheadAt;
 
     private int end;
+    private int maxLength;
     private int count;
     private long baseOffset;
     private long baseTimestamp;
@@ -98,11 +99,12 @@ public final class RecordCursor {
 
     /**
      * Starts over at records that are decompressed during the walk. Keys, values and headers cannot be read then, and {@link #next}
-     * throws what the stream throws.
+     * throws what the stream throws. A record of over {@code maxRecordBytes} ends the walk before it is decompressed.
      */
-    RecordCursor wrap(RecordBatch batch, RecordStream records) {
+    RecordCursor wrap(RecordBatch batch, RecordStream records, int maxRecordBytes) {
         wrap(batch, null, 0, Integer.MAX_VALUE);
         stream = records;
+        maxLength = maxRecordBytes;
         aheadLimit = MOST_AHEAD;
         return this;
     }
@@ -111,6 +113,7 @@ public final class RecordCursor {
         this.body = body;
         this.stream = null;
         this.end = to;
+        this.maxLength = Integer.MAX_VALUE;
         this.count = batch.recordCount();
         this.baseOffset = batch.baseOffset();
         this.logAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
@@ -143,6 +146,10 @@ public final class RecordCursor {
         int length = readVarint(end);
         if (problem != null || length < 0 || length > end - at()) {
             return malformed("record length beyond the batch");
+        }
+        if (length > maxLength) {
+            return malformed(
+                    "%d bytes once decompressed, max.decompressed.message.bytes is %d".formatted(length, maxLength));
         }
         return readRecord(at() + length) ? Step.RECORD : malformed("record contents contradict its length");
     }

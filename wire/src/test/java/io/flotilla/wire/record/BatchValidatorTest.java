@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class BatchValidatorTest {
-    private static final BatchLimits LIMITS = new BatchLimits(1 << 20, false, 1000, 1000, 1 << 20);
-    private static final BatchLimits KEYS = new BatchLimits(1 << 20, true, 1000, 1000, 1 << 20);
+    private static final BatchLimits LIMITS = new BatchLimits(1 << 20, false, 1000, 1000, 1 << 20, Integer.MAX_VALUE);
+    private static final BatchLimits KEYS = new BatchLimits(1 << 20, true, 1000, 1000, 1 << 20, Integer.MAX_VALUE);
 
     private final BatchValidator validator = new BatchValidator();
 
@@ -204,7 +204,7 @@ class BatchValidatorTest {
     @EnumSource(Compression.class)
     void timestampsBefore1970AreAccepted(Compression compression) {
         ByteBuf bytes = plain(builder -> builder.compression(compression).append(-86_400_000, "k", "v"));
-        BatchLimits defaults = new BatchLimits(1 << 20, false, Long.MAX_VALUE, 3_600_000, 1 << 20);
+        BatchLimits defaults = new BatchLimits(1 << 20, false, Long.MAX_VALUE, 3_600_000, 1 << 20, Integer.MAX_VALUE);
 
         assertThat(validator.validate(bytes, defaults, NOW)).isEqualTo(BatchCheck.VALID);
         assertThat(validator.maxTimestamp()).isEqualTo(RecordBatch.NO_TIMESTAMP);
@@ -214,7 +214,7 @@ class BatchValidatorTest {
     @ParameterizedTest
     @EnumSource(Compression.class)
     void everyRecordWithABadTimeIsTold(Compression compression) {
-        BatchLimits future = new BatchLimits(1 << 20, false, Long.MAX_VALUE, 1000, 1 << 20);
+        BatchLimits future = new BatchLimits(1 << 20, false, Long.MAX_VALUE, 1000, 1 << 20, Integer.MAX_VALUE);
         ByteBuf bytes = plain(builder -> builder.compression(compression)
                 .append(NOW, "k", "v")
                 .append(NOW + 1001, "k", "v")

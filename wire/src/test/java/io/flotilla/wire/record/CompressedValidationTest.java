@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
 class CompressedValidationTest {
     private static final long HOUR_MS = 3_600_000;
-    private static final BatchLimits DEFAULTS = new BatchLimits(8 << 20, false, Long.MAX_VALUE, HOUR_MS, 8 << 20);
+    private static final BatchLimits DEFAULTS =
+            new BatchLimits(8 << 20, false, Long.MAX_VALUE, HOUR_MS, 8 << 20, Integer.MAX_VALUE);
 
     private final BatchValidator validator = new BatchValidator();
     private final Compression codec;
@@ -71,6 +72,21 @@ class CompressedValidationTest {
                         .mapToLong(SimpleRecord::timestamp)
                         .max()
                         .orElseThrow());
+    }
+
+    @Test
+    void limitsEachCompressedRecordAsKafkaDoes() {
+        int body = 1_007; // Attributes, two deltas, two lengths, the value and the header count.
+        BatchLimits limits = new BatchLimits(8 << 20, false, Long.MAX_VALUE, HOUR_MS, 8 << 20, body);
+
+        assertThat(validator.validate(compressed(plain(1_000, NOW, NOW, NOW)), limits, NOW))
+                .isEqualTo(BatchCheck.VALID);
+        assertThat(validator.validate(compressed(plain(1_001, NOW)), limits, NOW))
+                .isInstanceOfSatisfying(BatchCheck.Rejected.class, rejected -> {
+                    assertThat(rejected.fault()).isEqualTo(BatchFault.MALFORMED_RECORDS);
+                    assertThat(rejected.reason()).contains("max.decompressed.message.bytes is 1007");
+                });
+        assertThat(validator.validate(plain(1_001, NOW), limits, NOW)).isEqualTo(BatchCheck.VALID);
     }
 
     @Test

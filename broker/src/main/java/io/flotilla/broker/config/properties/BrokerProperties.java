@@ -294,6 +294,7 @@ public final class BrokerProperties {
                             AUTO_CREATE_TOPICS,
                             DELETE_TOPICS,
                             LogProperties.DEFAULT_DELETION_PROTECTION,
+                            LogProperties.MAX_DECOMPRESSED_BYTES,
                             NUM_PARTITIONS,
                             DEFAULT_REPLICATION_FACTOR,
                             ReplicationProperties.EVEN_FACTOR_POLICY,

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of a group's configuration, and the broker properties that give their defaults and bounds. */
 @NullMarked
@@ -86,6 +87,15 @@ public final class GroupKeys {
                             STREAMS_INITIAL_DELAY_MS))
             .toList();
 
+    /** Follows the type of group in the name of a key that is internal in Kafka: it can be set, but DescribeConfigs does not list it. */
+    public static final String ASSIGNOR_OFFLOAD = ".assignor.offload.enable";
+
+    private static final List<GroupKey<Boolean>> INTERNAL = Stream.of("consumer", "share", "streams")
+            .map(type -> plain(Property.bool(type + ASSIGNOR_OFFLOAD)
+                    .byDefault("true")
+                    .doc("Accepted, without effect: large groups are always assigned in the background.")))
+            .toList();
+
     private static final SortedMap<String, GroupKey<?>> BY_NAME = byName();
 
     private GroupKeys() {}
@@ -93,6 +103,16 @@ public final class GroupKeys {
     /** Returns all keys by name. */
     public static SortedMap<String, GroupKey<?>> all() {
         return BY_NAME;
+    }
+
+    /** Returns the key that a user may set under this name, or null. */
+    public static @Nullable GroupKey<?> find(String name) {
+        for (GroupKey<?> key : INTERNAL) {
+            if (key.name().equals(name)) {
+                return key;
+            }
+        }
+        return BY_NAME.get(name);
     }
 
     /** Returns the broker properties that the keys refer to. */

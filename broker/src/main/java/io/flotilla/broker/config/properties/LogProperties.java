@@ -135,6 +135,14 @@ public final class LogProperties {
                     + " majority of a partition's machines lose power at a time, its newest records can be lost."
                     + " Never done with the cluster's metadata.");
 
+    public static final Property<Integer> MAX_DECOMPRESSED_BYTES = Property.integer("max.decompressed.message.bytes")
+            .range(1, Integer.MAX_VALUE - 8)
+            .byDefault("67108864")
+            .changeable()
+            .doc(
+                    "Largest record accepted in a compressed batch, once decompressed, in bytes. If not set, it grows to 64 times"
+                            + " `max.message.bytes`. Compaction and recompression allow at most 64 MiB. Kafka's default is 2 GiB.");
+
     public static final Property<Boolean> DEFAULT_DELETION_PROTECTION = Property.bool("default.deletion.protection")
             .byDefault("false")
             .changeable()

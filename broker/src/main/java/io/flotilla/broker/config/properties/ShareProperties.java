@@ -16,11 +16,13 @@ public final class ShareProperties {
     public static final Property<String> DEAD_LETTER_PREFIX = Property.parsed(
                     "errors.deadletterqueue.topic.name.prefix", ValueType.STRING, "any text", text -> text)
             .byDefault("dlq.")
+            .changeable()
             .doc("Share groups write dead letters only to topics whose name starts with this. Empty allows any name.");
 
     public static final Property<Boolean> DEAD_LETTER_AUTO_CREATE = Property.bool(
                     "errors.deadletterqueue.auto.create.topics.enable")
             .byDefault("false")
+            .changeable()
             .doc("Create a share group's dead-letter topic when its first dead letter is due.");
 
     private ShareProperties() {}

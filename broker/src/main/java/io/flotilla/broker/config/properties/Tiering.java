@@ -11,22 +11,51 @@ import org.jspecify.annotations.NullMarked;
  * @param discards tiering is switched off, and the objects are to be deleted
  * @param localRetentionMs {@code local.retention.ms}, or {@code retention.ms} where it defers to that
  * @param localRetentionBytes the same for bytes
+ * @param copyLagMs how old a segment must be for its upload; negative if age never suffices. At most a limited local retention
+ * @param copyLagBytes the same for the bytes that follow the segment. Reaching either lag suffices
  */
 @NullMarked
-public record Tiering(boolean uploads, boolean discards, long localRetentionMs, long localRetentionBytes) {
+public record Tiering(
+        boolean uploads,
+        boolean discards,
+        long localRetentionMs,
+        long localRetentionBytes,
+        long copyLagMs,
+        long copyLagBytes) {
     /** The value by which a local retention defers to the topic's retention. */
     public static final long AS_RETENTION = -2;
+
+    /** The value by which a copy lag defers to the local retention. */
+    public static final long AS_LOCAL_RETENTION = -1;
 
     public static Tiering of(Map<String, String> topic, ConfigLayers layers) {
         boolean enabled = TopicProperties.REMOTE_STORAGE.value(topic, layers);
         // The brokers' default can make a topic compacted after its own settings were checked.
         boolean compacted = TopicProperties.CLEANUP_POLICY.value(topic, layers).contains("compact");
-        long localMs = TopicProperties.LOCAL_RETENTION_MS.value(topic, layers);
-        long localBytes = TopicProperties.LOCAL_RETENTION_BYTES.value(topic, layers);
+        long localMs = local(
+                TopicProperties.LOCAL_RETENTION_MS.value(topic, layers),
+                TopicProperties.RETENTION_MS.value(topic, layers));
+        long localBytes = local(
+                TopicProperties.LOCAL_RETENTION_BYTES.value(topic, layers),
+                TopicProperties.RETENTION_BYTES.value(topic, layers));
         return new Tiering(
                 enabled && !compacted && !TopicProperties.REMOTE_COPY_DISABLE.value(topic, layers),
                 !enabled && TopicProperties.REMOTE_DELETE_ON_DISABLE.value(topic, layers),
-                localMs == AS_RETENTION ? TopicProperties.RETENTION_MS.value(topic, layers) : localMs,
-                localBytes == AS_RETENTION ? TopicProperties.RETENTION_BYTES.value(topic, layers) : localBytes);
+                localMs,
+                localBytes,
+                lag(TopicProperties.COPY_LAG_MS.value(topic, layers), localMs),
+                lag(TopicProperties.COPY_LAG_BYTES.value(topic, layers), localBytes));
+    }
+
+    private static long local(long localRetention, long retention) {
+        return localRetention == AS_RETENTION ? retention : localRetention;
+    }
+
+    /** The brokers' defaults can make a lag exceed the local retention, which would then wait for uploads while the disk fills. */
+    private static long lag(long lag, long localRetention) {
+        if (localRetention < 0) {
+            return lag;
+        }
+        return lag == AS_LOCAL_RETENTION ? localRetention : Math.min(lag, localRetention);
     }
 }

@@ -162,6 +162,9 @@ public final class TopicProperties {
                     .doc("Largest record batch accepted, as it comes (compressed), in bytes."),
             as(BrokerProperties.MESSAGE_MAX_BYTES));
 
+    public static final TopicProperty<Integer> MAX_DECOMPRESSED_BYTES =
+            effective(LogProperties.MAX_DECOMPRESSED_BYTES, as(LogProperties.MAX_DECOMPRESSED_BYTES));
+
     public static final TopicProperty<String> COMPRESSION_TYPE = effective(
             oneOf("compression.type", "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")
                     .byDefault("producer")
@@ -334,6 +337,24 @@ public final class TopicProperties {
                                     + " bytes; -1: no limit; -2: as retention.bytes."),
             as(UploadProperties.LOCAL_RETENTION_BYTES));
 
+    public static final TopicProperty<Long> COPY_LAG_MS = effective(
+            longInteger("remote.copy.lag.ms")
+                    .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
+                    .byDefault("0")
+                    .doc(
+                            "With tiered storage: uploads wait until a segment's newest record is this old, in milliseconds, or"
+                                    + " remote.copy.lag.bytes is reached; 0: they never wait; -1: as local.retention.ms."),
+            as(UploadProperties.COPY_LAG_MS));
+
+    public static final TopicProperty<Long> COPY_LAG_BYTES = effective(
+            longInteger("remote.copy.lag.bytes")
+                    .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
+                    .byDefault("-1")
+                    .doc(
+                            "With tiered storage: uploads wait until this many bytes follow a segment, or remote.copy.lag.ms is"
+                                    + " reached; 0: they never wait; -1: as local.retention.bytes."),
+            as(UploadProperties.COPY_LAG_BYTES));
+
     /** Internal in Kafka: it can be set, but DescribeConfigs does not list it. */
     private static final TopicProperty<Integer> INTERNAL_SEGMENT_BYTES = accepted(
             integer("internal.segment.bytes").doc("Accepted, without effect: segment.bytes can be as small as 16384."));
@@ -355,6 +376,7 @@ public final class TopicProperties {
             SEGMENT_JITTER_MS,
             PREALLOCATE,
             MAX_MESSAGE_BYTES,
+            MAX_DECOMPRESSED_BYTES,
             COMPRESSION_TYPE,
             GZIP_LEVEL,
             LZ4_LEVEL,
@@ -380,7 +402,9 @@ public final class TopicProperties {
             REMOTE_COPY_DISABLE,
             REMOTE_DELETE_ON_DISABLE,
             LOCAL_RETENTION_MS,
-            LOCAL_RETENTION_BYTES);
+            LOCAL_RETENTION_BYTES,
+            COPY_LAG_MS,
+            COPY_LAG_BYTES);
 
     private static final SortedMap<String, TopicProperty<?>> BY_NAME = byName();
 

@@ -19,6 +19,18 @@ public final class UploadProperties {
             .changeable()
             .doc("The default of a topic's `local.retention.bytes`.");
 
+    public static final Property<Long> COPY_LAG_MS = Property.longInteger("log.remote.copy.lag.ms")
+            .range(Tiering.AS_LOCAL_RETENTION, Long.MAX_VALUE)
+            .byDefault("0")
+            .changeable()
+            .doc("The default of a topic's `remote.copy.lag.ms`.");
+
+    public static final Property<Long> COPY_LAG_BYTES = Property.longInteger("log.remote.copy.lag.bytes")
+            .range(Tiering.AS_LOCAL_RETENTION, Long.MAX_VALUE)
+            .byDefault("-1")
+            .changeable()
+            .doc("The default of a topic's `remote.copy.lag.bytes`.");
+
     public static final Property<Integer> OBJECT_BYTES = Property.integer("remote.storage.object.bytes")
             .range(1_024, 1 << 30)
             .byDefault("67108864")
@@ -52,6 +64,8 @@ public final class UploadProperties {
     static final List<Property<?>> ALL = List.of(
             LOCAL_RETENTION_MS,
             LOCAL_RETENTION_BYTES,
+            COPY_LAG_MS,
+            COPY_LAG_BYTES,
             OBJECT_BYTES,
             INTERVAL_MS,
             SWEEP_INTERVAL_MS,

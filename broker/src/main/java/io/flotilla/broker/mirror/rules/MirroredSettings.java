@@ -37,6 +37,8 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
             "remote.storage.enable",
             "remote.log.copy.disable",
             "remote.log.delete.on.disable",
+            "remote.copy.lag.ms",
+            "remote.copy.lag.bytes",
             "local.retention.ms",
             "local.retention.bytes");
 

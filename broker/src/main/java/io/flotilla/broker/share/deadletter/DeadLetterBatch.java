@@ -1,6 +1,8 @@
 package io.flotilla.broker.share.deadletter;
 
 import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.BatchFault;
+import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
@@ -52,7 +54,14 @@ final class DeadLetterBatch implements AutoCloseable {
         while (cursor.next() == BatchCursor.Step.BATCH) {
             RecordBatch batch = cursor.batch();
             if (batch.recordCount() > 0 && isNextBelow(batch.nextOffset())) {
-                Records.forEach(batch, maxDecompressedBytes, this::addCopy);
+                try {
+                    Records.forEach(batch, maxDecompressedBytes, this::addCopy);
+                } catch (InvalidBatchException e) {
+                    // The letters of a batch that is too large to buffer only say where their records are.
+                    if (e.fault() != BatchFault.DECOMPRESSED_TOO_LARGE) {
+                        throw e;
+                    }
+                }
             }
             addBelow(batch.nextOffset());
         }

@@ -70,7 +70,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
             return failure(problem);
         }
         if (target == null) {
-            return create(topic);
+            return create(topic, layers);
         }
         TopicInfo sourceTopic = image.topic(source.id().topicId());
         if (sourceTopic == null) {
@@ -94,7 +94,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         return originals.thenCompose(records -> {
             try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, compacted, clock.millis())) {
                 batch.addBelow(copyFrom);
-                batch.addCopies(records, source.limits().maxDecompressedBytes());
+                batch.addCopies(records, source.config().decompression().bufferBytes());
                 // The read is empty if compaction has removed the record and all after it.
                 batch.addBelow(first + 1);
                 return produce(partition, batch.build(), batch.count());
@@ -111,8 +111,8 @@ public final class DeadLetterProducer implements DeadLetterWriter {
     }
 
     /** Always fails, and the next attempt finds the topic. */
-    private CompletionStage<Integer> create(String topic) {
-        if (!config.get(ShareProperties.DEAD_LETTER_AUTO_CREATE)) {
+    private CompletionStage<Integer> create(String topic, ConfigLayers layers) {
+        if (!layers.value(ShareProperties.DEAD_LETTER_AUTO_CREATE)) {
             return failure("the topic does not exist; create it with " + ENABLE + "=true");
         }
         CreateTopicsRequest.Topic request = CreateTopicsRequest.Topic.builder()

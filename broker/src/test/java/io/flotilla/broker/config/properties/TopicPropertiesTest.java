@@ -3,6 +3,7 @@ package io.flotilla.broker.config.properties;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.flotilla.broker.config.Decompression;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.TopicConfigs;
 import io.flotilla.broker.config.properties.TopicProperty.Synonym;
@@ -46,7 +47,6 @@ class TopicPropertiesTest {
                         .contains(name))
                 .filteredOn(name -> !name.startsWith("confluent."))
                 .filteredOn(name -> !name.endsWith(".throttled.replicas")) // Kafka's, though not its clients'
-                .filteredOn(name -> !name.startsWith("errors.deadletterqueue.")) // KIP-1191, after Kafka 4.3
                 .allSatisfy(name -> assertThat(kafkas).contains(name));
     }
 
@@ -169,6 +169,34 @@ class TopicPropertiesTest {
         assertThat(config.maxMessageBytes()).isEqualTo(77);
         assertThat(config.writeCaching()).isTrue();
         assertThat(config.timestampAfterMaxMs()).isEqualTo(3_600_000);
+    }
+
+    @Test
+    void theLimitForDecompressedRecordsRaisesThatOfBatchesUnlessTheTopicIsCompacted() {
+        int usual = 64 * 1_048_588;
+        String limit = "max.decompressed.message.bytes";
+
+        assertThat(config(Map.of()).decompression()).isEqualTo(new Decompression(Integer.MAX_VALUE, usual, usual));
+        assertThat(config(Map.of(limit, "1000")).decompression()).isEqualTo(new Decompression(1000, usual, usual));
+        assertThat(config(Map.of(limit, "200000000")).decompression())
+                .isEqualTo(new Decompression(200_000_000, 200_000_005, usual));
+        assertThat(config(Map.of(limit, "200000000", "cleanup.policy", "compact"))
+                        .decompression()
+                        .batchBytes())
+                .isEqualTo(64 << 20);
+    }
+
+    @Test
+    void aCopyLagNeverExceedsTheLocalRetention() {
+        Tiering tiering = config(
+                        Map.of("remote.copy.lag.ms", "900", "retention.ms", "500", "local.retention.bytes", "70"))
+                .tiering();
+
+        assertThat(List.of(tiering.copyLagMs(), tiering.copyLagBytes())).containsExactly(500L, 70L);
+    }
+
+    private static TopicConfig config(Map<String, String> topic) {
+        return TopicConfig.of(topic, new ConfigLayers(NONE, NONE, NONE));
     }
 
     @Test
