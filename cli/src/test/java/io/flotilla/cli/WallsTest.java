@@ -103,13 +103,14 @@ class WallsTest {
             .resideInAnyPackage("io.prometheus..");
 
     /**
-     * Reading a user's properties and sending stored records without a copy are the two things outside {@code log.fs} that a
+     * Reading a user's properties and Kerberos files, and sending stored records without a copy are the things outside {@code log.fs} that a
      * broker needs from the file system; the command, the certificate authority and the build-time generator are not part of a running broker.
      */
     @ArchTest
     static final ArchRule filesAreForTheFileSystemAlone = noClasses()
             .that(not(resideInAnyPackage("io.flotilla.log.fs..", "io.flotilla.cli..", "io.flotilla.wire.schema.."))
                     .and(not(named("io.flotilla.broker.config.read.PropertyFile")))
+                    .and(not(named("io.flotilla.wire.sasl.Kerberos")))
                     .and(not(resideInAPackage("io.flotilla.client.tls")))
                     .and(not(named("io.flotilla.broker.net.FileParts"))))
             .should()

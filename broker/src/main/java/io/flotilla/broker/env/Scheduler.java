@@ -28,6 +28,11 @@ public interface Scheduler {
         return blocking();
     }
 
+    /** Like {@link #pool}, but all calls with one name get the same threads. Any thread. */
+    default Executor sharedPool(String name, int threads) {
+        return blocking();
+    }
+
     /** How busy the processors have been lately. In a simulation they are always free. */
     default Processors processors() {
         return Processors.FREE;

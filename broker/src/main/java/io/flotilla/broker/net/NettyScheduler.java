@@ -16,6 +16,8 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -53,6 +55,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private final List<ThreadPoolExecutor> diskPools = new CopyOnWriteArrayList<>();
 
     private final List<ThreadPoolExecutor> otherPools = new CopyOnWriteArrayList<>();
+    private final Map<String, Executor> sharedPools = new ConcurrentHashMap<>();
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
     /**
@@ -140,6 +143,11 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         otherPools.add(pool);
         return pool;
+    }
+
+    @Override
+    public Executor sharedPool(String name, int threads) {
+        return sharedPools.computeIfAbsent(name, first -> pool(name, threads));
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SaslHandshakeResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -174,7 +175,11 @@ final class SaslConnection implements ConnectionHandler {
         } else if (step instanceof SaslStep.Success success) {
             requests.setPrincipal(Principal.user(success.user()));
             connection.authenticated();
-            sendToken(success.token(), success.lifetimeMs(), header);
+            String last = success.token();
+            // After a bare token, a client that expects no last token would take an empty one for a response.
+            if (last != null || header != null) {
+                sendToken(UTF_8.encode(last == null ? "" : last), success.lifetimeMs(), header);
+            }
             resume(Expecting.REQUEST);
         } else if (step instanceof SaslStep.Failure failure) {
             fail(
@@ -188,8 +193,9 @@ final class SaslConnection implements ConnectionHandler {
         }
     }
 
-    private void sendToken(String token, long lifetimeMs, @Nullable RequestHeader header) {
-        byte[] bytes = token.getBytes(UTF_8);
+    private void sendToken(ByteBuffer token, long lifetimeMs, @Nullable RequestHeader header) {
+        byte[] bytes = new byte[token.remaining()];
+        token.get(token.position(), bytes);
         if (header == null) {
             connection.send(connection.allocator().buffer(bytes.length).writeBytes(bytes));
         } else {

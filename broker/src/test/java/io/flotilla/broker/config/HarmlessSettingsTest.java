@@ -3,8 +3,6 @@ package io.flotilla.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.broker.config.listeners.ListenerSettings;
-import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.read.Property;
 import java.util.Map;
@@ -74,14 +72,5 @@ final class HarmlessSettingsTest {
             """)
     void whatKafkaAndTheJdkBringIsAccepted(String name, String value) {
         assertThat(config(name, value).explicit()).containsEntry(name, value);
-    }
-
-    @Test
-    void kerberosIsSkippedBesideAnotherMechanism() {
-        ListenerSettings listener = config("sasl.enabled.mechanisms", "GSSAPI,PLAIN")
-                .listeners()
-                .interBroker()
-                .settings();
-        assertThat(SaslProperties.offered(listener)).containsExactly("PLAIN");
     }
 }

@@ -109,7 +109,7 @@ class KafkaFilesTest {
             controller.quorum.bootstrap.servers=localhost:9093                 | set controller.quorum.voters
             listeners=PLAINTEXT://:1 advertised.listeners=PLAINTEXT://a:1 controller.quorum.bootstrap.servers=b:1 | set controller.quorum.voters
             listeners=PLAINTXT://a:1                                           | add PLAINTXT:PLAINTEXT to
-            listeners=A://a:1 listener.security.protocol.map=A:SASL_PLAINTEXT sasl.enabled.mechanisms=GSSAPI | GSSAPI is not supported
+            listeners=A://a:1 listener.security.protocol.map=A:SASL_PLAINTEXT sasl.enabled.mechanisms= | OAUTHBEARER and GSSAPI
             listener.name.SSL.ssl.client.auth=required                         | names no listener
             listener.security.protocol.map=A:TLS                               | 'TLS' is not a security protocol
             advertised.listeners=OUTSIDE://a:1                                 | OUTSIDE is not in listeners

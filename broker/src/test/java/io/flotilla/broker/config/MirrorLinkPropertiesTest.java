@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.listeners.TlsProperties;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,20 @@ class MirrorLinkPropertiesTest {
         assertThatThrownBy(() -> with(Map.of(LINK + "sasl.jaas.config", "password=s3cret")))
                 .hasMessageContaining(LINK + "sasl.jaas.config")
                 .hasMessageNotContaining("s3cret");
+    }
+
+    @Test
+    void aKerberosLoginNeedsCredentialsThatOnlyTheBrokersFileCanName() {
+        assertThatThrownBy(() -> with(Map.of(
+                        LINK + "security.protocol", "SASL_PLAINTEXT",
+                        LINK + "sasl.mechanism", "GSSAPI",
+                        LINK + "sasl.jaas.config",
+                                "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true;")))
+                .hasMessageContainingAll(LINK + "sasl.jaas.config", "keyTab=");
+        for (String name : List.of("sasl.jaas.config", "sasl.kerberos.service.name")) {
+            assertThat(BrokerSettings.isAlterable(BrokerSettings.find(LINK + name)))
+                    .isFalse();
+        }
     }
 
     private static BrokerConfig with(Map<String, String> more) {

@@ -48,7 +48,7 @@ final class SaslConnectionTest extends DispatcherFixture {
             .open(BrokerConfig.of(Map.of(
                             "node.id", "1",
                             "listeners", "SASL_PLAINTEXT://127.0.0.1:9092",
-                            "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256",
+                            "sasl.enabled.mechanisms", "GSSAPI,PLAIN,SCRAM-SHA-256", // GSSAPI has no JAAS entry
                             "connections.max.reauth.ms", "60000",
                             "listener.name.sasl_plaintext.scram-sha-256.connections.max.reauth.ms", "500",
                             "listener.name.sasl_plaintext.plain.sasl.jaas.config",

@@ -2,11 +2,14 @@ package io.flotilla.cli.options;
 
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.config.read.JaasEntry;
+import io.flotilla.broker.config.read.JaasFile;
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.Secret;
 import io.flotilla.cli.local.Credentials;
 import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.wire.sasl.KerberosException;
+import io.flotilla.wire.sasl.KerberosLogin;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +40,9 @@ public final class CommandConfig {
 
     private static final String PROTOCOL = "security.protocol";
     private static final String HOST_CHECK = "ssl.endpoint.identification.algorithm";
-    private static final List<String> LOGIN_PROPERTIES = List.of("sasl.mechanism", "sasl.jaas.config");
+    private static final String JAAS = "sasl.jaas.config";
+    private static final String SERVICE = "sasl.kerberos.service.name";
+    private static final List<String> LOGIN_PROPERTIES = List.of("sasl.mechanism", JAAS);
     private static final List<String> PROTOCOLS = List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
 
     private static final int MAX_TYPOS = 2;
@@ -81,7 +86,7 @@ public final class CommandConfig {
         known.addAll(List.of(Registries.SOURCE, Registries.USER_INFO, Registries.TOKEN));
         List.copyOf(known).forEach(name -> known.add(Registries.PREFIX + name));
         known.addAll(LOGIN_PROPERTIES);
-        known.addAll(List.of(BOOTSTRAP, PROTOCOL, REGISTRY));
+        known.addAll(List.of(BOOTSTRAP, PROTOCOL, REGISTRY, SERVICE));
         List<String> hints = new ArrayList<>();
         for (String name : names) {
             String typed = name.toLowerCase(Locale.ROOT).replaceAll("[_-]", ".");
@@ -114,6 +119,7 @@ public final class CommandConfig {
         List<String> ignored = properties.keySet().stream()
                 .filter(name -> name.matches("(ssl|sasl)\\.[a-z.]+"))
                 .filter(name -> !ClientKeys.PROPERTIES.contains(name) && !LOGIN_PROPERTIES.contains(name))
+                .filter(name -> !(name.equals(SERVICE) && usesKerberos()))
                 .toList();
         if (!ignored.isEmpty()) {
             named.accept("these settings have no effect: " + String.join(", ", ignored));
@@ -162,6 +168,15 @@ public final class CommandConfig {
                 && ScramMechanism.ofName(mechanism()).isPresent();
     }
 
+    /** GSSAPI is the default of Kafka's clients, so files for Kerberos often name no mechanism. */
+    private boolean usesKerberos() {
+        return mechanism().isEmpty()
+                ? properties.containsKey(SERVICE)
+                        || property(JAAS).contains("Krb5LoginModule")
+                        || (property(JAAS).isEmpty() && JaasFile.name().isPresent())
+                : mechanism().equals(KerberosLogin.MECHANISM);
+    }
+
     private String protocol() {
         String protocol = properties.getOrDefault(PROTOCOL, "PLAINTEXT").toUpperCase(Locale.ROOT);
         if (!PROTOCOLS.contains(protocol)) {
@@ -183,23 +198,40 @@ public final class CommandConfig {
     }
 
     private ClientSecurity.Login login() {
+        if (usesKerberos()) {
+            return new ClientSecurity.Login(kerberos());
+        }
         if (!mechanism().equals("PLAIN") && !usesScram()) {
-            throw problem("sasl.mechanism is '" + mechanism() + "'; this command supports PLAIN, SCRAM-SHA-256 and"
-                    + " SCRAM-SHA-512");
+            throw problem("sasl.mechanism is '" + mechanism() + "'; this command supports PLAIN, SCRAM-SHA-256,"
+                    + " SCRAM-SHA-512 and GSSAPI");
         }
-        Map<String, Secret> options;
-        try {
-            options = JaasEntry.parse(properties.getOrDefault("sasl.jaas.config", ""))
-                    .options();
-        } catch (IllegalArgumentException e) {
-            throw problem("sasl.jaas.config: " + e.getMessage());
-        }
+        Map<String, Secret> options = jaasEntry().options();
         Secret user = options.get("username");
         Secret password = options.get("password");
         if (user == null || password == null) {
             throw problem("sasl.jaas.config needs username=\"...\" and password=\"...\"");
         }
         return new ClientSecurity.Login(mechanism(), user.reveal(), password.reveal());
+    }
+
+    /** Without any JAAS entry, uses the ticket that kinit left. */
+    private KerberosLogin kerberos() {
+        try {
+            Map<String, String> options = property(JAAS).isEmpty()
+                    ? JaasFile.kerberosOptions("KafkaClient").orElse(Map.of("useTicketCache", "true"))
+                    : jaasEntry().revealOptions();
+            return KerberosLogin.of(options, property(SERVICE).isEmpty() ? null : property(SERVICE));
+        } catch (KerberosException | IllegalArgumentException e) {
+            throw problem(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private JaasEntry jaasEntry() {
+        try {
+            return JaasEntry.parse(property(JAAS));
+        } catch (IllegalArgumentException e) {
+            throw problem(JAAS + ": " + e.getMessage());
+        }
     }
 
     private ConfigException problem(String what) {

@@ -126,7 +126,9 @@ public final class Registries {
 
     private static @Nullable String basic(ClientSecurity kafka) {
         ClientSecurity.Login login = kafka.login();
-        return login == null ? null : RegistryUrls.basic(login.user() + ":" + login.password());
+        return login == null || login.kerberos() != null
+                ? null
+                : RegistryUrls.basic(login.user() + ":" + login.password());
     }
 
     private @Nullable String registryLogin() {

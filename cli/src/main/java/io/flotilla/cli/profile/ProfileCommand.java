@@ -34,8 +34,9 @@ public final class ProfileCommand implements Runnable {
     private static final String NAME = "The profile's name.";
 
     /** The properties whose values are known to be no secret. */
-    private static final Pattern PUBLIC = Pattern.compile("bootstrap\\.servers|security\\.protocol|sasl\\.mechanism"
-            + "|schema\\.registry\\.url|.*\\.(location|type|algorithm|credentials\\.source)");
+    private static final Pattern PUBLIC = Pattern.compile(
+            "bootstrap\\.servers|security\\.protocol|sasl\\.mechanism"
+                    + "|sasl\\.kerberos\\.service\\.name|schema\\.registry\\.url|.*\\.(location|type|algorithm|credentials\\.source)");
 
     @Spec
     private CommandSpec spec;

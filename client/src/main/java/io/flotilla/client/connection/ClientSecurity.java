@@ -1,5 +1,6 @@
 package io.flotilla.client.connection;
 
+import io.flotilla.wire.sasl.KerberosLogin;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -48,10 +49,23 @@ public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
     /**
      * The credentials for SASL.
      *
-     * @param mechanism PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, or OAUTHBEARER with a token as the password
+     * @param mechanism PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI, or OAUTHBEARER with a token as the password
+     * @param kerberos null unless the mechanism is GSSAPI, which has no password
      */
-    public record Login(String mechanism, String user, String password) {
+    public record Login(
+            String mechanism,
+            String user,
+            String password,
+            @Nullable KerberosLogin kerberos) {
         public static final String BEARER = "OAUTHBEARER";
+
+        public Login(String mechanism, String user, String password) {
+            this(mechanism, user, password, null);
+        }
+
+        public Login(KerberosLogin kerberos) {
+            this(KerberosLogin.MECHANISM, kerberos.user(), "", kerberos);
+        }
 
         @Override
         public String toString() {

@@ -9,6 +9,8 @@ import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslAuthenticateResponse;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SaslHandshakeResponse;
+import io.flotilla.wire.sasl.KerberosClient;
+import io.flotilla.wire.sasl.KerberosException;
 import io.flotilla.wire.sasl.ScramClient;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.util.Optional;
@@ -34,6 +36,10 @@ final class SaslLogin {
     /** Logs in, and returns the session's lifetime in milliseconds; 0 means unlimited. */
     long run() {
         handshake();
+        if (login.kerberos() != null) {
+            kerberos(new KerberosClient(login.kerberos(), address.host()));
+            return lifetimeMs;
+        }
         Optional<ScramMechanism> scram = ScramMechanism.ofName(login.mechanism());
         if (scram.isEmpty()) {
             exchange(
@@ -50,6 +56,17 @@ final class SaslLogin {
             throw refused(e.getMessage() + "; this may not be the broker that you meant");
         }
         return lifetimeMs;
+    }
+
+    private void kerberos(KerberosClient client) {
+        try {
+            byte[] challenge = exchange(client.first());
+            while (!client.isComplete()) {
+                challenge = exchange(client.answer(challenge));
+            }
+        } catch (KerberosException e) {
+            throw refused(e.getMessage());
+        }
     }
 
     private boolean isBearer() {
@@ -71,15 +88,21 @@ final class SaslLogin {
     }
 
     private String exchange(String token) {
-        SaslAuthenticateResponse response = connection.call(
-                new SaslAuthenticateRequest(token.getBytes(UTF_8)), SaslAuthenticateResponse.class, timeoutMs);
+        return new String(exchange(token.getBytes(UTF_8)), UTF_8);
+    }
+
+    private byte[] exchange(byte[] token) {
+        SaslAuthenticateResponse response =
+                connection.call(new SaslAuthenticateRequest(token), SaslAuthenticateResponse.class, timeoutMs);
         if (response.errorCode() == ErrorCode.SASL_AUTHENTICATION_FAILED.code()) {
             throw refused(
-                    isBearer() ? String.valueOf(response.errorMessage()) : "the user name or the password is wrong");
+                    isBearer() || login.kerberos() != null
+                            ? String.valueOf(response.errorMessage())
+                            : "the user name or the password is wrong");
         }
         ClientException.check(response.errorCode(), "logging in to " + address, response.errorMessage());
         lifetimeMs = response.sessionLifetimeMs();
-        return new String(response.authBytes(), UTF_8);
+        return response.authBytes();
     }
 
     private ClientException refused(String why) {

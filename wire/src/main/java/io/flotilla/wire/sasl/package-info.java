@@ -1,4 +1,4 @@
-/** The cryptography of SCRAM, which the broker and the client share. */
+/** The cryptography of SCRAM and the use of Kerberos, which the broker and the client share. */
 @NullMarked
 package io.flotilla.wire.sasl;
 

@@ -2,6 +2,7 @@ package io.flotilla.broker.config.listeners;
 
 import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.JaasEntry;
+import io.flotilla.broker.config.read.KerberosRules;
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.NullMarked;
 public final class SaslProperties {
     public static final String PLAIN = "PLAIN";
     public static final String OAUTHBEARER = "OAUTHBEARER";
-
-    /** Kafka's default, so it must parse; no listener offers it. */
     public static final String GSSAPI = "GSSAPI";
 
     private static final String NO_SASL_BETWEEN_BROKERS = "brokers do not use SASL among themselves.";
@@ -36,7 +35,8 @@ public final class SaslProperties {
                     "sasl.enabled.mechanisms", PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER, GSSAPI)
             .byDefault("SCRAM-SHA-256,SCRAM-SHA-512")
             .perListener()
-            .doc("The mechanisms that a SASL listener offers. It skips GSSAPI with a warning.");
+            .doc(
+                    "The mechanisms that a SASL listener offers. Without a Krb5LoginModule entry, it skips GSSAPI with a warning.");
 
     public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
                     "sasl.jaas.config", ValueType.PASSWORD, "one JAAS entry", JaasEntry::parse)
@@ -44,7 +44,24 @@ public final class SaslProperties {
             .perListener()
             .doc(
                     "Read as data. The options `user_NAME=\"password\"` of a PlainLoginModule are the users of PLAIN; without"
-                            + " such an entry, PLAIN checks passwords against the SCRAM users. Other options have no effect.");
+                            + " such an entry, PLAIN checks passwords against the SCRAM users. GSSAPI takes `keyTab` and `principal` from a"
+                            + " Krb5LoginModule. Other options have no effect.");
+
+    public static final Property<String> KERBEROS_SERVICE = Property.text("sasl.kerberos.service.name")
+            .emptyIsUnset()
+            .perListener()
+            .doc(
+                    "The first component of the brokers' Kerberos principals. The broker warns if its principal has another.");
+
+    public static final Property<KerberosRules> KERBEROS_RULES = Property.parsed(
+                    "sasl.kerberos.principal.to.local.rules",
+                    ValueType.LIST,
+                    KerberosRules.SYNTAX,
+                    KerberosRules::parse)
+            .byDefault("DEFAULT")
+            .perListener()
+            .doc(
+                    "How a Kerberos principal becomes a user name. `DEFAULT` takes the first component, in the default realm only.");
 
     public static final Property<Map<String, Secret>> INITIAL_USERS = Property.parsed(
                     "sasl.scram.initial.users", ValueType.PASSWORD, "name=password,...", UserPasswords::ofProperty)
@@ -150,6 +167,8 @@ public final class SaslProperties {
     public static final List<Property<?>> ALL = List.of(
             MECHANISMS,
             JAAS_CONFIG,
+            KERBEROS_SERVICE,
+            KERBEROS_RULES,
             INITIAL_USERS,
             INITIAL_USERS_FILE,
             MAX_REAUTH_MS,
@@ -171,26 +190,20 @@ public final class SaslProperties {
 
     private SaslProperties() {}
 
-    /** Returns the mechanisms with which a client can log in to a SASL listener. */
-    public static List<String> offered(ListenerSettings listener) {
-        return listener.get(MECHANISMS).stream()
-                .filter(mechanism -> !mechanism.equals(GSSAPI))
-                .toList();
-    }
-
     /** Reports what a SASL listener for clients lacks. */
     public static void check(ConfigDraft draft, ListenerSettings listener) {
-        List<String> mechanisms = offered(listener);
+        List<String> mechanisms = listener.get(MECHANISMS);
         if (mechanisms.isEmpty()) {
             draft.problem(
                     listener.key(MECHANISMS),
                     "listener " + listener.name()
-                            + " needs some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER; GSSAPI is not supported");
+                            + " needs some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and GSSAPI");
         }
         for (String mechanism : mechanisms) {
             String key = listener.key(mechanism, JAAS_CONFIG);
             boolean isMechanismsOwn = !key.equals(listener.key(JAAS_CONFIG));
-            if (isMechanismsOwn && !listener.get(mechanism, JAAS_CONFIG).isFor(mechanism)) {
+            JaasEntry entry = listener.get(mechanism, JAAS_CONFIG);
+            if (isMechanismsOwn && entry != null && !entry.isFor(mechanism)) {
                 draft.problem(key, "the login module is not that of " + mechanism);
             }
         }

@@ -9,6 +9,8 @@ import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.sasl.KerberosException;
+import io.flotilla.wire.sasl.KerberosLogin;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -63,22 +65,28 @@ public final class MirrorLinkProperties {
                             + " none of the broker's own. Each new connection rereads their files.");
 
     public static final Property<String> SASL_MECHANISM = Property.oneOf(
-                    "sasl.mechanism", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")
+                    "sasl.mechanism", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", KerberosLogin.MECHANISM)
             .doc("How the link logs in to the source.");
 
     public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
                     "sasl.jaas.config",
                     ValueType.PASSWORD,
-                    "a PlainLoginModule or ScramLoginModule entry",
+                    "a PlainLoginModule, ScramLoginModule or Krb5LoginModule entry",
                     JaasEntry::parse)
             .emptyIsUnset()
-            .doc("The `username` and `password` at the source, written as for a Kafka client.");
+            .doc(
+                    "The `username` and `password` at the source, or the `keyTab` and `principal`, written as for a Kafka client.");
+
+    public static final Property<String> KERBEROS_SERVICE = Property.text("sasl.kerberos.service.name")
+            .emptyIsUnset()
+            .doc(
+                    "The first component of the source's Kerberos principals. Unset: the entry's `serviceName`, or `kafka`.");
 
     static final List<Property<?>> ALL = List.of(SYNC_INTERVAL_MS, PROMOTION_QUIET_MS);
 
     /** The properties of one link, apart from those of TLS. */
     public static final List<Property<?>> OF_A_LINK =
-            List.of(BOOTSTRAP_SERVERS, SECURITY_PROTOCOL, SASL_MECHANISM, JAAS_CONFIG);
+            List.of(BOOTSTRAP_SERVERS, SECURITY_PROTOCOL, SASL_MECHANISM, JAAS_CONFIG, KERBEROS_SERVICE);
 
     private MirrorLinkProperties() {}
 
@@ -126,6 +134,11 @@ public final class MirrorLinkProperties {
                 values);
     }
 
+    /** Returns the credentials of a link whose mechanism is GSSAPI. */
+    public static KerberosLogin kerberos(ListenerSettings link) {
+        return KerberosLogin.of(link.get(JAAS_CONFIG).revealOptions(), link.get(KERBEROS_SERVICE));
+    }
+
     /** Reports the links whose properties are incomplete or contradict each other. */
     public static void check(ConfigDraft draft) {
         links(draft.entries.keySet()).forEach(link -> check(draft, settings(link, draft.values)));
@@ -163,6 +176,12 @@ public final class MirrorLinkProperties {
             draft.problem(
                     link.key(SECURITY_PROTOCOL),
                     link.protocol() + " needs " + link.key(mechanism == null ? SASL_MECHANISM : JAAS_CONFIG));
+        } else if (mechanism.equals(KerberosLogin.MECHANISM)) {
+            try {
+                kerberos(link);
+            } catch (KerberosException e) {
+                draft.problem(link.key(JAAS_CONFIG), e.getMessage());
+            }
         } else if (!login.options().containsKey("username") || !login.options().containsKey("password")) {
             draft.problem(link.key(JAAS_CONFIG), "needs the options username and password");
         } else if (login.options().containsKey("tokenauth")) {

@@ -19,13 +19,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record JaasEntry(String mechanismPrefix, Map<String, Secret> users, Map<String, Secret> options) {
+    static final String KERBEROS_MODULE = "com.sun.security.auth.module.Krb5LoginModule";
+
     private static final String USER = "user_";
     private static final List<String> FLAGS = List.of("required", "requisite", "sufficient", "optional");
     private static final Map<String, String> MODULES = Map.of(
-            "org.apache.kafka.common.security.plain.PlainLoginModule", "PLAIN",
-            "org.apache.kafka.common.security.scram.ScramLoginModule", "SCRAM-",
-            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule", "OAUTHBEARER",
-            "com.sun.security.auth.module.Krb5LoginModule", "GSSAPI");
+            "org.apache.kafka.common.security.plain.PlainLoginModule",
+            "PLAIN",
+            "org.apache.kafka.common.security.scram.ScramLoginModule",
+            "SCRAM-",
+            "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule",
+            "OAUTHBEARER",
+            KERBEROS_MODULE,
+            "GSSAPI");
 
     /**
      * Parses {@code Module flag name="value" ...;}.
@@ -45,12 +51,19 @@ public record JaasEntry(String mechanismPrefix, Map<String, Secret> users, Map<S
         return mechanism.startsWith(mechanismPrefix);
     }
 
+    /** Returns the options as text, for a module that takes no password. */
+    public Map<String, String> revealOptions() {
+        Map<String, String> revealed = new HashMap<>();
+        options.forEach((name, value) -> revealed.put(name, value.reveal()));
+        return revealed;
+    }
+
     private static JaasEntry parse(StreamTokenizer in) throws IOException {
         in.nextToken();
         String prefix = MODULES.get(word(in, "must start with the name of a login module"));
         if (prefix == null) {
             throw new IllegalArgumentException("the login module must be Kafka's PlainLoginModule, ScramLoginModule or"
-                    + " OAuthBearerLoginModule, with its package; Flotilla loads no classes");
+                    + " OAuthBearerLoginModule, or Krb5LoginModule, with its package; Flotilla loads no classes");
         }
         in.nextToken();
         String flagProblem = "the login module must be followed by a flag, such as required";

@@ -17,6 +17,9 @@ import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslAuthenticateResponse;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SaslHandshakeResponse;
+import io.flotilla.wire.sasl.KerberosClient;
+import io.flotilla.wire.sasl.KerberosException;
+import io.flotilla.wire.sasl.KerberosLogin;
 import io.flotilla.wire.sasl.ScramClient;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.util.Base64;
@@ -26,6 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** What a new connection learns before its first request: the broker's versions, the login's lifetime, and the cluster id. */
 final class Handshake {
@@ -35,6 +40,7 @@ final class Handshake {
     private static final short API_VERSIONS_VERSION = 3;
 
     private static final int NONCE_BYTES = 24;
+    private static final int KERBEROS_THREADS = 4;
 
     /** The part of a login's lifetime after which it is renewed. */
     private static final double RENEWAL = 0.8;
@@ -109,8 +115,9 @@ final class Handshake {
         loggedInNanos = environment.clock().nanoTime();
         return ask(SaslHandshakeResponse.class, ApiKey.SASL_HANDSHAKE, new SaslHandshakeRequest(mechanism))
                 .thenAccept(this::requireMechanism)
-                .thenCompose(nothing ->
-                        ScramMechanism.ofName(mechanism).map(this::scram).orElseGet(this::plain));
+                .thenCompose(nothing -> mechanism.equals(KerberosLogin.MECHANISM)
+                        ? kerberos()
+                        : ScramMechanism.ofName(mechanism).map(this::scram).orElseGet(this::plain));
     }
 
     private void learn(ApiVersionsResponse response) {
@@ -155,18 +162,42 @@ final class Handshake {
                 });
     }
 
+    private CompletableFuture<Void> kerberos() {
+        KerberosClient client = new KerberosClient(
+                MirrorLinkProperties.kerberos(endpoint.link()),
+                endpoint.address().host());
+        return kerberos(client, client::first).exceptionally(failure -> {
+            throw failure.getCause() instanceof KerberosException wrong
+                    ? endpoint.loginRefused(wrong.getMessage())
+                    : SourceException.of(failure);
+        });
+    }
+
+    /** A silent KDC holds a thread for minutes, so these steps have threads of their own. */
+    private CompletableFuture<Void> kerberos(KerberosClient client, Supplier<byte[]> step) {
+        return CompletableFuture.supplyAsync(step, environment.scheduler().sharedPool("kerberos", KERBEROS_THREADS))
+                .whenCompleteAsync((token, failure) -> {}, loop)
+                .thenCompose(token -> exchange(token, message -> message))
+                .thenCompose(challenge -> client.isComplete()
+                        ? CompletableFuture.completedFuture(null)
+                        : kerberos(client, () -> client.answer(challenge)));
+    }
+
     private CompletableFuture<String> token(String token) {
-        return ask(
-                        SaslAuthenticateResponse.class,
-                        ApiKey.SASL_AUTHENTICATE,
-                        new SaslAuthenticateRequest(token.getBytes(UTF_8)))
+        String why = "the user name or the password is wrong; correct "
+                + endpoint.link().key(MirrorLinkProperties.JAAS_CONFIG);
+        return exchange(token.getBytes(UTF_8), message -> why).thenApply(answer -> new String(answer, UTF_8));
+    }
+
+    /** Sends a token and returns the source's. {@code explain} turns the message of a refusal into the reason to report. */
+    private CompletableFuture<byte[]> exchange(byte[] token, UnaryOperator<String> explain) {
+        return ask(SaslAuthenticateResponse.class, ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateRequest(token))
                 .thenApply(response -> {
                     if (response.errorCode() != ErrorCode.NONE.code()) {
-                        throw endpoint.loginRefused("the user name or the password is wrong; correct "
-                                + endpoint.link().key(MirrorLinkProperties.JAAS_CONFIG));
+                        throw endpoint.loginRefused(explain.apply(String.valueOf(response.errorMessage())));
                     }
                     lifetimeMs = response.sessionLifetimeMs();
-                    return new String(response.authBytes(), UTF_8);
+                    return response.authBytes();
                 });
     }
 

@@ -18,12 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Builds the {@link Authenticator} of each listener, and owns what they share. Thread-safe. */
 public final class Authenticators {
-    private static final Logger LOG = LoggerFactory.getLogger(Authenticators.class);
     private static final int NONCE_BYTES = 18;
 
     private final Supplier<Optional<ScramUsers>> users;
@@ -50,7 +47,10 @@ public final class Authenticators {
         this.workers = new LoginWorkers(scheduler.blocking(), scheduler.loops() > 4 ? 2 : 1);
     }
 
-    /** Returns the authenticator of a listener for clients. With OAUTHBEARER, it starts to fetch the issuer's keys. */
+    /**
+     * Returns the authenticator of a listener for clients. With OAUTHBEARER, it starts to fetch the issuer's keys. With GSSAPI, the
+     * first call reads the keytab, and throws {@code ConfigException} if that is of no use.
+     */
     public Authenticator open(ListenerSettings settings) {
         return byListener.computeIfAbsent(settings, this::create);
     }
@@ -58,9 +58,13 @@ public final class Authenticators {
     private Authenticator create(ListenerSettings settings) {
         Map<String, Supplier<SaslExchange>> mechanisms = new LinkedHashMap<>();
         if (settings.protocol().usesSasl()) {
-            SaslProperties.offered(settings).forEach(name -> mechanisms.put(name, mechanism(name, settings)));
-            if (settings.get(SaslProperties.MECHANISMS).contains(SaslProperties.GSSAPI)) {
-                LOG.warn("Listener {} offers only {}: GSSAPI is not supported", settings.name(), mechanisms.keySet());
+            for (String name : settings.get(SaslProperties.MECHANISMS)) {
+                if (name.equals(SaslProperties.GSSAPI)) {
+                    KerberosService.of(settings)
+                            .ifPresent(service -> mechanisms.put(name, () -> new KerberosExchange(service, workers)));
+                } else {
+                    mechanisms.put(name, mechanism(name, settings));
+                }
             }
         }
         return new Authenticator(settings, mechanisms, events, clock, () -> requestLogins(settings, mechanisms));

@@ -1,19 +1,20 @@
 package io.flotilla.broker.security.authn;
 
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The broker's reaction to one token from a client. */
 public sealed interface SaslStep {
     /** The client must answer this token. */
-    record Challenge(String token) implements SaslStep {}
+    record Challenge(ByteBuffer token) implements SaslStep {}
 
     /**
      * The client has proved who it is.
      *
-     * @param token the broker's last token, possibly empty
+     * @param token the broker's last token, possibly empty; null if the mechanism ends with the client's
      * @param lifetimeMs how long the proof holds; positive, or {@link #UNLIMITED}
      */
-    record Success(String user, String token, long lifetimeMs) implements SaslStep {
+    record Success(String user, @Nullable String token, long lifetimeMs) implements SaslStep {
         /** The lifetime that never ends, as the protocol writes it. */
         public static final long UNLIMITED = 0;
     }

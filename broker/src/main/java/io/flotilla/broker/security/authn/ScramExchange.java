@@ -55,7 +55,7 @@ final class ScramExchange implements SaslExchange {
         first = message;
         challenge = "r=" + message.nonce() + serverNonce + ",s=" + base64(credential.salt()) + ",i="
                 + credential.iterations();
-        return new SaslStep.Challenge(challenge);
+        return new SaslStep.Challenge(UTF_8.encode(challenge));
     }
 
     private SaslStep verify(ScramFirst opening, ScramFinal message, ScramUsers known) {
