@@ -196,8 +196,6 @@ public enum ApiKey {
     READ_COMMITTED(ReadCommittedRequest.API),
     RANGE_CHECKSUM(RangeChecksumRequest.API),
     MEASURE_LAG(MeasureLagRequest.API),
-    DESCRIBE_CLIENTS(DescribeClientsRequest.API),
-    DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API),
     DESCRIBE_TRAFFIC(DescribeTrafficRequest.API),
     ADDRESS_TICKET(AddressTicketRequest.API),
     SET_CLIENT_ADDRESS(SetClientAddressRequest.API),
@@ -218,7 +216,9 @@ public enum ApiKey {
     DIGEST_MIRROR(DigestMirrorRequest.API),
     COPY_GROUP_OFFSETS(CopyGroupOffsetsRequest.API),
     READ_STATE_LOG(ReadStateLogRequest.API),
-    APPEND_STATE_LOG(AppendStateLogRequest.API);
+    APPEND_STATE_LOG(AppendStateLogRequest.API),
+    DESCRIBE_CLIENTS(DescribeClientsRequest.API),
+    DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;
