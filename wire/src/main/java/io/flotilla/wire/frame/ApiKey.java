@@ -215,10 +215,10 @@ public enum ApiKey {
     DESCRIBE_MIRRORS(DescribeMirrorsRequest.API),
     DIGEST_MIRROR(DigestMirrorRequest.API),
     COPY_GROUP_OFFSETS(CopyGroupOffsetsRequest.API),
-    READ_STATE_LOG(ReadStateLogRequest.API),
-    APPEND_STATE_LOG(AppendStateLogRequest.API),
     DESCRIBE_CLIENTS(DescribeClientsRequest.API),
-    DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API);
+    DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API),
+    READ_STATE_LOG(ReadStateLogRequest.API),
+    APPEND_STATE_LOG(AppendStateLogRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;
