@@ -82,6 +82,7 @@ import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
+import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
@@ -489,6 +490,13 @@ final class RequiredRights {
                                         .build()),
                         group(READ),
                         topic(DESCRIBE)),
+                row(
+                        "StreamsGroupTopologyDescriptionUpdate",
+                        (topic, version) -> StreamsGroupTopologyDescriptionUpdateRequest.builder()
+                                .groupId("g")
+                                .memberId("m")
+                                .build(),
+                        group(READ)),
                 row(
                         "StreamsGroupDescribe",
                         (topic, version) -> new StreamsGroupDescribeRequest(List.of("g"), false, version > 0),

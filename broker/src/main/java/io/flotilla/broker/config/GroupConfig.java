@@ -3,6 +3,7 @@ package io.flotilla.broker.config;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.config.read.ConfigLayers;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -17,7 +18,7 @@ public record GroupConfig(
         Timing share,
         Timing streams,
         Delivery delivery,
-        int streamsStandbyReplicas,
+        TaskPlacement tasks,
         int streamsInitialDelayMs) {
 
     /** The timing of membership in one type of group. */
@@ -33,6 +34,10 @@ public record GroupConfig(
             boolean renewEnabled,
             Optional<String> deadLetterTopic,
             boolean deadLetterCopiesRecord) {}
+
+    /** How a streams group copies and moves its stateful tasks. */
+    public record TaskPlacement(
+            int standbys, List<String> rackTags, int warmups, long acceptableLag, int offsetIntervalMs) {}
 
     /** Parses what is set on a group, which the controller has validated, over the broker's properties. */
     public static GroupConfig of(Map<String, String> group, ConfigLayers layers) {
@@ -50,7 +55,12 @@ public record GroupConfig(
                         Optional.of(GroupKeys.DEAD_LETTER_TOPIC.value(group, layers))
                                 .filter(name -> !name.isEmpty()),
                         GroupKeys.DEAD_LETTER_COPY.value(group, layers)),
-                GroupKeys.STREAMS_STANDBYS.value(group, layers),
+                new TaskPlacement(
+                        GroupKeys.STREAMS_STANDBYS.value(group, layers),
+                        GroupKeys.STREAMS_RACK_TAGS.value(group, layers),
+                        GroupKeys.STREAMS_WARMUPS.value(group, layers),
+                        GroupKeys.STREAMS_RECOVERY_LAG.value(group, layers),
+                        GroupKeys.STREAMS_OFFSET_INTERVAL_MS.value(group, layers)),
                 GroupKeys.STREAMS_INITIAL_DELAY_MS.value(group, layers));
     }
 

@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.DeadLetterTopics;
+import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
@@ -130,6 +131,10 @@ final class ConfigChanges {
                 case ConfigResource.GROUP -> {
                     ConfigRules.checkGroup(after, layers);
                     checkDeadLetterTopic(before, after);
+                    GroupKeys.OF_FORMAT_4.stream()
+                            .map(GroupKey::name)
+                            .filter(after::containsKey)
+                            .forEach(name -> Refusal.unlessFormat(name, 4, state.features));
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> ConfigRules.checkBroker(after);

@@ -4,11 +4,13 @@ import io.flotilla.broker.api.group.StreamsGroupCalls;
 import io.flotilla.broker.api.group.StreamsGroupDescribeHandler;
 import io.flotilla.broker.api.group.StreamsGroupHeartbeatHandler;
 import io.flotilla.broker.api.group.StreamsTopicCreator;
+import io.flotilla.broker.api.group.StreamsTopologyDescriptionHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.group.streams.StreamsGroups;
+import io.flotilla.broker.lag.LagProbe;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metrics.Counter;
@@ -32,7 +34,8 @@ public final class StreamsGroupComponent implements Component {
         Counter rebalances = parts.metrics()
                 .counter(
                         "flotilla_streams_group_rebalances", "Assignments of streams groups that this broker computed");
-        groups.addType(context -> new StreamsGroups(context, configs, maxSize, rebalances));
+        LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), parts.metadataLoop());
+        groups.addType(context -> new StreamsGroups(context, configs, maxSize, rebalances, probe::highWatermarks));
     }
 
     @Override
@@ -45,6 +48,7 @@ public final class StreamsGroupComponent implements Component {
                         new StreamsGroupHeartbeatHandler(calls, topics),
                         parts.assignments()::refreshed,
                         (context, request) -> request.memberEpoch() == 0),
-                new StreamsGroupDescribeHandler(calls));
+                new StreamsGroupDescribeHandler(calls),
+                new StreamsTopologyDescriptionHandler(calls));
     }
 }

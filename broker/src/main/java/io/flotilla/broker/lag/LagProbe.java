@@ -3,6 +3,7 @@ package io.flotilla.broker.lag;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.MeasureLagRequest;
@@ -10,6 +11,7 @@ import io.flotilla.wire.message.MeasureLagResponse;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,14 +43,31 @@ public final class LagProbe {
 
     /** Completes on the loop and never fails; the result lacks the positions for which no leader answered. */
     CompletableFuture<Map<Position, Lag>> measure(Set<Position> positions) {
-        Map<Position, Lag> lags = new HashMap<>();
-        CompletableFuture<?>[] answers = byLeader(positions).entrySet().stream()
-                .map(led -> ask(led.getKey(), led.getValue(), 0, lags))
-                .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(answers).handle((done, failure) -> {
+        return askLeaders(positions, true).thenApply(lags -> {
             previous = lags;
             return lags;
         });
+    }
+
+    /** Returns the high watermarks of those partitions whose leaders answer. Any thread, any number at a time; reads no log. */
+    public CompletableFuture<Map<PartitionId, Long>> highWatermarks(Set<PartitionId> partitions) {
+        Set<Position> starts = new LinkedHashSet<>();
+        partitions.forEach(partition -> starts.add(new Position(partition, 0)));
+        return CompletableFuture.completedFuture(starts)
+                .thenComposeAsync(positions -> askLeaders(positions, false), loop)
+                .thenApply(lags -> {
+                    Map<PartitionId, Long> ends = new HashMap<>();
+                    lags.forEach((start, lag) -> ends.put(start.partition(), lag.records()));
+                    return ends;
+                });
+    }
+
+    private CompletableFuture<Map<Position, Lag>> askLeaders(Set<Position> positions, boolean timestamps) {
+        Map<Position, Lag> lags = new HashMap<>();
+        CompletableFuture<?>[] answers = byLeader(positions).entrySet().stream()
+                .map(led -> ask(led.getKey(), led.getValue(), 0, timestamps, lags))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(answers).handle((done, failure) -> lags);
     }
 
     private SortedMap<Integer, List<Position>> byLeader(Set<Position> positions) {
@@ -67,13 +86,14 @@ public final class LagProbe {
     }
 
     /** Sends one request after the other, and gives up on the broker when one fails. */
-    private CompletableFuture<Void> ask(int broker, List<Position> positions, int from, Map<Position, Lag> lags) {
+    private CompletableFuture<Void> ask(
+            int broker, List<Position> positions, int from, boolean timestamps, Map<Position, Lag> lags) {
         if (from == positions.size()) {
             return CompletableFuture.completedFuture(null);
         }
         List<Position> part = positions.subList(from, Math.min(from + POSITIONS_PER_REQUEST, positions.size()));
-        MeasureLagRequest request =
-                new MeasureLagRequest(part.stream().map(this::question).toList());
+        MeasureLagRequest request = new MeasureLagRequest(
+                part.stream().map(position -> question(position, timestamps)).toList());
         return brokers.<MeasureLagResponse>askBroker(broker, ApiKey.MEASURE_LAG, request)
                 .whenCompleteAsync(
                         (response, failure) -> {
@@ -82,15 +102,15 @@ public final class LagProbe {
                             }
                         },
                         loop)
-                .thenCompose(response -> ask(broker, positions, from + part.size(), lags));
+                .thenCompose(response -> ask(broker, positions, from + part.size(), timestamps, lags));
     }
 
-    private MeasureLagRequest.Position question(Position position) {
+    private MeasureLagRequest.Position question(Position position, boolean timestamps) {
         return new MeasureLagRequest.Position(
                 position.partition().topicId(),
                 position.partition().partition(),
                 position.offset(),
-                knownTimestamp(position) < 0);
+                timestamps && knownTimestamp(position) < 0);
     }
 
     private void store(List<Position> asked, List<Lag> answers, Map<Position, Lag> lags) {

@@ -30,6 +30,7 @@ import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
 import io.flotilla.wire.message.StreamsGroupMetadataValue;
 import io.flotilla.wire.message.StreamsGroupTargetAssignmentMemberValue;
 import io.flotilla.wire.message.StreamsGroupTargetAssignmentMetadataValue;
+import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyValue;
 import io.flotilla.wire.message.TransactionLogKey;
 import io.flotilla.wire.message.TransactionLogValue;
@@ -106,7 +107,12 @@ final class InternalRecords {
                             "StreamsGroupCurrentMemberAssignment",
                             MEMBER,
                             StreamsGroupCurrentMemberAssignmentValue::read),
-                    type(23, "StreamsGroupTopology", GROUP, StreamsGroupTopologyValue::read)),
+                    type(23, "StreamsGroupTopology", GROUP, StreamsGroupTopologyValue::read),
+                    type(
+                            10_000,
+                            "StreamsGroupTopologyDescription",
+                            GROUP,
+                            StreamsGroupTopologyDescriptionUpdateRequest::read)),
             "__transaction_state",
             Map.ofEntries(type(0, "TransactionLog", TransactionLogKey::read, TransactionLogValue::read)),
             "__share_group_state",

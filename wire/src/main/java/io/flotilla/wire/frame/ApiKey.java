@@ -98,6 +98,7 @@ import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import io.flotilla.wire.message.ShareOffsetsRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
+import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransferLeaderRequest;
@@ -183,6 +184,7 @@ public enum ApiKey {
     DESCRIBE_SHARE_GROUP_OFFSETS(DescribeShareGroupOffsetsRequest.API),
     ALTER_SHARE_GROUP_OFFSETS(AlterShareGroupOffsetsRequest.API),
     DELETE_SHARE_GROUP_OFFSETS(DeleteShareGroupOffsetsRequest.API),
+    STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE(StreamsGroupTopologyDescriptionUpdateRequest.API),
     PEER_HELLO(PeerHelloRequest.API),
     PEER_FRAME(PeerFrameRequest.API),
     FORWARD(ForwardRequest.API),

@@ -33,19 +33,19 @@ public final class StreamsGroupDescribeHandler
     @Override
     public CompletableFuture<StreamsGroupDescribeResponse> handle(
             RequestContext context, StreamsGroupDescribeRequest request) {
-        return PartitionCalls.gather(
-                        request.groupIds(),
-                        id -> describe(context.permissions(), id, request.includeAuthorizedOperations()))
+        return PartitionCalls.gather(request.groupIds(), id -> describe(context.permissions(), id, request))
                 .thenApply(groups -> new StreamsGroupDescribeResponse(0, groups));
     }
 
-    private CompletableFuture<Group> describe(Permissions permissions, String id, boolean withOperations) {
+    private CompletableFuture<Group> describe(Permissions permissions, String id, StreamsGroupDescribeRequest request) {
         return GroupCalls.part(
                 calls.read(
                         id,
                         groups -> groups.describe(
-                                id, topic -> permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic))),
-                group -> (withOperations
+                                id,
+                                request.includeTopologyDescription(),
+                                topic -> permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic))),
+                group -> (request.includeAuthorizedOperations()
                                 ? group.authorizedOperations(permissions.operations(ResourceType.GROUP, id))
                                 : group)
                         .build(),

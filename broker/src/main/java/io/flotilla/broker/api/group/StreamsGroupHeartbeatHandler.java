@@ -41,6 +41,7 @@ public final class StreamsGroupHeartbeatHandler
         StreamsGroups.Caller caller = new StreamsGroups.Caller(
                 Objects.requireNonNullElse(context.clientId(), ""),
                 "/" + context.clientAddress(),
+                context.apiVersion(),
                 topic -> context.permissions().check(Operation.DESCRIBE, ResourceType.TOPIC, topic));
         return GroupCalls.reply(
                 calls.submit(request.groupId(), groups -> groups.heartbeat(request, caller)),

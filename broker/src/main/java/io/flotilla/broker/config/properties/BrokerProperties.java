@@ -360,6 +360,7 @@ public final class BrokerProperties {
                             GroupProperties.MAX_SESSION_TIMEOUT_MS,
                             GroupProperties.MAX_SIZE,
                             GroupProperties.STREAMS_MAX_SIZE,
+                            GroupProperties.STREAMS_ASSIGNORS,
                             GroupProperties.INITIAL_REBALANCE_DELAY_MS,
                             ConsumerGroupProperties.MAX_SIZE,
                             ConsumerGroupProperties.ASSIGNORS,

@@ -5,8 +5,10 @@ import io.flotilla.broker.config.read.ValueType;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class GroupKeys {
     private static final int INT_MAX = Integer.MAX_VALUE;
+    private static final int MAX_TAGS = 20;
+    private static final String TAGS_ALLOWED =
+            "a comma-separated list of up to " + MAX_TAGS + " different tags, or empty";
 
     /** The keys that consumer, share and streams groups have in common. */
     public record Timing(
@@ -70,6 +75,32 @@ public final class GroupKeys {
 
     public static final GroupKey<Integer> STREAMS_INITIAL_DELAY_MS = initialDelay();
 
+    public static final GroupKey<Integer> STREAMS_WARMUPS = warmups();
+
+    public static final GroupKey<Long> STREAMS_RECOVERY_LAG =
+            withFallback("streams.acceptable.recovery.lag", name -> Property.longInteger(name)
+                    .range(0, Long.MAX_VALUE)
+                    .byDefault("10000")
+                    .doc("How many offsets of its changelogs a warm-up task may lack when it becomes active."));
+
+    public static final GroupKey<Integer> STREAMS_OFFSET_INTERVAL_MS = offsetInterval();
+
+    public static final GroupKey<List<String>> STREAMS_RACK_TAGS =
+            withFallback("streams.rack.aware.assignment.tags", name -> Property.parsed(
+                            name, ValueType.LIST, TAGS_ALLOWED, GroupKeys::tags)
+                    .byDefault("")
+                    .doc("The client tags, such as `zone`, whose values should differ between the copies of a task."));
+
+    /** The name of the only assignor of streams groups. */
+    public static final String STICKY = "sticky";
+
+    public static final GroupKey<String> STREAMS_ASSIGNOR = plain(Property.oneOf("streams.assignor.name", STICKY)
+            .doc("The assignor of a streams group. Flotilla has one, and loads no others."));
+
+    /** The keys that brokers below format version 4 do not know. */
+    public static final List<GroupKey<?>> OF_FORMAT_4 = List.of(
+            STREAMS_WARMUPS, STREAMS_RECOVERY_LAG, STREAMS_OFFSET_INTERVAL_MS, STREAMS_RACK_TAGS, STREAMS_ASSIGNOR);
+
     private static final List<GroupKey<?>> KEYS = Stream.<GroupKey<?>>concat(
                     TIMINGS.stream()
                             .flatMap(timing -> Stream.of(
@@ -84,7 +115,12 @@ public final class GroupKeys {
                             DEAD_LETTER_TOPIC,
                             DEAD_LETTER_COPY,
                             STREAMS_STANDBYS,
-                            STREAMS_INITIAL_DELAY_MS))
+                            STREAMS_INITIAL_DELAY_MS,
+                            STREAMS_WARMUPS,
+                            STREAMS_RECOVERY_LAG,
+                            STREAMS_OFFSET_INTERVAL_MS,
+                            STREAMS_RACK_TAGS,
+                            STREAMS_ASSIGNOR))
             .toList();
 
     /** Follows the type of group in the name of a key that is internal in Kafka: it can be set, but DescribeConfigs does not list it. */
@@ -182,6 +218,42 @@ public final class GroupKeys {
         String name = "streams.initial.rebalance.delay.ms";
         String doc = "How long an empty streams group waits for more members before it assigns tasks, in milliseconds.";
         return new GroupKey<>(count(name, 3000, doc), count("group." + name, 3000, doc), null, null);
+    }
+
+    private static GroupKey<Integer> warmups() {
+        String name = "streams.num.warmup.replicas";
+        String doc = "Tasks of a streams group that may warm up at a time. At 0, tasks move without a warm-up.";
+        return new GroupKey<>(
+                count(name, 2, doc),
+                count("group." + name, 2, doc),
+                null,
+                count("group.streams.max.warmup.replicas", 20, "Highest `" + name + "` that a group may set."));
+    }
+
+    private static GroupKey<Integer> offsetInterval() {
+        String name = "streams.task.offset.interval.ms";
+        String doc = "How often the members of a streams group report how much state they have, in milliseconds.";
+        Values values = new Values(1, 15_000, 60_000, INT_MAX, INT_MAX);
+        return new GroupKey<>(
+                values.draft(name, values.usual).doc(doc),
+                values.draft("group." + name, values.usual).doc(doc),
+                values.draft("group.streams.min.task.offset.interval.ms", values.min)
+                        .doc("Lowest `" + name + "` that a group may set."),
+                null);
+    }
+
+    private static List<String> tags(String text) {
+        List<String> tags = text.isBlank()
+                ? List.of()
+                : Stream.of(text.split(",", -1)).map(String::trim).toList();
+        if (tags.contains("") || tags.size() > MAX_TAGS || Set.copyOf(tags).size() < tags.size()) {
+            throw new IllegalArgumentException("'" + text + "' is not allowed; must be " + TAGS_ALLOWED);
+        }
+        return tags;
+    }
+
+    private static <T> GroupKey<T> withFallback(String name, Function<String, Property<T>> named) {
+        return new GroupKey<>(named.apply(name), named.apply("group." + name), null, null);
     }
 
     private static Property<Integer> count(String name, int byDefault, String doc) {

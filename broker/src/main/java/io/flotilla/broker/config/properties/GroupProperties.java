@@ -1,6 +1,7 @@
 package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.read.Property;
+import java.util.List;
 
 /** The properties of consumer groups, and of the topic that keeps their offsets. */
 public final class GroupProperties {
@@ -62,6 +63,11 @@ public final class GroupProperties {
             .range(1, INT_MAX)
             .byDefault("10000")
             .doc("Members of one streams group; more are refused. Kafka's default is no limit.");
+
+    public static final Property<List<String>> STREAMS_ASSIGNORS = Property.someOf(
+                    "group.streams.assignors", GroupKeys.STICKY)
+            .byDefault(GroupKeys.STICKY)
+            .doc("The assignors of streams groups. Flotilla has one, and loads no others.");
 
     public static final Property<Integer> INITIAL_REBALANCE_DELAY_MS = Property.integer(
                     "group.initial.rebalance.delay.ms")

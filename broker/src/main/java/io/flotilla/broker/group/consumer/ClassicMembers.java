@@ -54,7 +54,7 @@ final class ClassicMembers implements ClassicProtocol {
                 return Outcome.read(JoinResult.failed(memberId, ErrorCode.MEMBER_ID_REQUIRED));
             }
         } else if (instanceId != null) {
-            ConsumerGroups.requireInstance(change.group(), instanceId, memberId);
+            groups.statics().require(change.group(), instanceId, memberId);
         }
         ConsumerMember member = EmbeddedProtocol.member(
                 instanceId,
@@ -156,7 +156,7 @@ final class ClassicMembers implements ClassicProtocol {
         for (MemberIdentity identity : members) {
             String memberId = identity.instanceId() == null
                     ? identity.memberId()
-                    : ConsumerGroups.staticMember(change.group(), identity.instanceId());
+                    : groups.statics().find(change.group(), identity.instanceId());
             if (memberId == null || !change.group().members().containsKey(memberId)) {
                 results.add(ErrorCode.UNKNOWN_MEMBER_ID);
             } else if (!identity.memberId().isEmpty() && !identity.memberId().equals(memberId)) {
@@ -176,7 +176,7 @@ final class ClassicMembers implements ClassicProtocol {
     private ConsumerMember.Classic touch(
             Change<ConsumerState, ConsumerMember, PartitionId> change, MemberIdentity identity, int generation) {
         if (identity.instanceId() != null) {
-            ConsumerGroups.requireInstance(change.group(), identity.instanceId(), identity.memberId());
+            groups.statics().require(change.group(), identity.instanceId(), identity.memberId());
         }
         ConsumerMember.Classic member =
                 change.group().requireMember(identity.memberId()).classic();

@@ -11,6 +11,7 @@ import io.flotilla.broker.group.membership.MemberGroups;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.Roster;
 import io.flotilla.broker.group.membership.Standing;
+import io.flotilla.broker.group.membership.StaticMembers;
 import io.flotilla.broker.group.membership.TopicPartitions;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
@@ -20,10 +21,7 @@ import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest.OwnedTopic;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse.AssignedTopic;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The consumer groups of one partition of {@code __consumer_offsets}. Refusals are {@link CoordinatorException}s. */
 public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMember, PartitionId> {
@@ -35,6 +33,8 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
     private final Expressions expressions;
     private final Conversions conversions;
     private final ClassicMembers classicMembers;
+    private final StaticMembers<ConsumerState, ConsumerMember, PartitionId> statics =
+            new StaticMembers<>(this, ConsumerMember::instanceId);
 
     public ConsumerGroups(GroupContext context, ConsumerSettings settings) {
         this(context, settings, new ConsumerRules(settings));
@@ -65,7 +65,7 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
         if (request.instanceId() != null && joins) {
             takeOver(change, request.instanceId(), memberId, false);
         } else if (request.instanceId() != null) {
-            requireInstance(change.group(), request.instanceId(), memberId);
+            statics.require(change.group(), request.instanceId(), memberId);
         }
         ConsumerGroupHeartbeatResponse.Builder response =
                 ConsumerGroupHeartbeatResponse.builder().memberId(memberId);
@@ -109,13 +109,7 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
             remove(change, List.of(memberId), "left");
             return;
         }
-        change.putProgress(memberId, parked(change.group().progress(memberId), HeartbeatChecks.AWAY));
-        setDeadline(change, memberId, Deadline.REBALANCE, 0);
-    }
-
-    /** Returns the progress of a static member whose process has ended, and with it any revocation. */
-    private static Progress<PartitionId> parked(Progress<PartitionId> progress, int epoch) {
-        return new Progress<>(epoch, epoch, Progress.Phase.STABLE, progress.assigned(), new TreeMap<>());
+        statics.park(change, memberId);
     }
 
     /**
@@ -128,49 +122,18 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
             String memberId,
             boolean classic) {
         Roster<ConsumerState, ConsumerMember, PartitionId> group = change.group();
-        String formerId = staticMember(group, instanceId);
+        String formerId = statics.find(group, instanceId);
         if (formerId == null) {
             return;
         }
-        ConsumerMember former = group.requireMember(formerId);
-        Progress<PartitionId> progress = group.progress(formerId);
-        boolean released = progress.epoch() == HeartbeatChecks.AWAY || classic || former.classic() != null;
-        if (!released && !formerId.equals(memberId)) {
-            throw new CoordinatorException(
-                    ErrorCode.UNRELEASED_INSTANCE_ID,
-                    "Instance id " + instanceId + " is still in use by member " + formerId + ".");
+        if (!classic && group.requireMember(formerId).classic() == null) {
+            statics.requireReleased(group, formerId, memberId);
         }
-        if (group.members().containsKey(memberId) && !formerId.equals(memberId)) {
-            change.requireAssignment(); // It gives up the place that it had under another instance id.
-        }
-        drop(change, formerId);
-        change.putMember(memberId, former);
-        change.putTarget(memberId, group.target(formerId));
-        change.putProgress(memberId, parked(progress, 0));
+        statics.replace(change, formerId, memberId);
     }
 
-    /** Returns the id of the member with this instance id, or null. */
-    static @Nullable String staticMember(Roster<ConsumerState, ConsumerMember, PartitionId> group, String instanceId) {
-        for (Map.Entry<String, ConsumerMember> member : group.members().entrySet()) {
-            if (instanceId.equals(member.getValue().instanceId())) {
-                return member.getKey();
-            }
-        }
-        return null;
-    }
-
-    /** Throws UNKNOWN_MEMBER_ID if no member has the instance id, and FENCED_INSTANCE_ID if another one has. */
-    static void requireInstance(
-            Roster<ConsumerState, ConsumerMember, PartitionId> group, String instanceId, String memberId) {
-        ConsumerMember member = group.members().get(memberId);
-        if (member != null && instanceId.equals(member.instanceId())) {
-            return;
-        }
-        String owner = staticMember(group, instanceId);
-        throw owner == null
-                ? new CoordinatorException(ErrorCode.UNKNOWN_MEMBER_ID, "Instance id " + instanceId + " is unknown.")
-                : new CoordinatorException(
-                        ErrorCode.FENCED_INSTANCE_ID, "Member " + owner + " has taken instance id " + instanceId + ".");
+    StaticMembers<ConsumerState, ConsumerMember, PartitionId> statics() {
+        return statics;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.flotilla.broker.group.consumer;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.assignor.Assignor;
+import io.flotilla.broker.group.membership.StaticMembers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import java.util.List;
@@ -13,7 +14,7 @@ final class HeartbeatChecks {
     static final int LEAVING = -1;
 
     /** The epoch of a static member that has stopped and keeps its partitions until its session ends. */
-    static final int AWAY = -2;
+    static final int AWAY = StaticMembers.AWAY;
 
     private HeartbeatChecks() {}
 

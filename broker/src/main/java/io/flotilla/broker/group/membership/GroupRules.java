@@ -2,6 +2,8 @@ package io.flotilla.broker.group.membership;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 
@@ -37,6 +39,11 @@ public interface GroupRules<G, M, T extends Comparable<T>> {
     /** Returns whether the member must wait for other members to give something up before it gets this thing. */
     default boolean isBlocked(Roster<G, M, T> group, String memberId, T thing) {
         return confirmsRevocation() && !group.otherHolders(memberId, thing).isEmpty();
+    }
+
+    /** Returns the thing in the target, if any, that replaces a held one in a single step. The member keeps the old one until then. */
+    default Optional<T> replacement(T held, Set<T> target) {
+        return Optional.empty();
     }
 
     /** Returns how long the member may take to confirm a revocation, in milliseconds; 0 for no limit. */

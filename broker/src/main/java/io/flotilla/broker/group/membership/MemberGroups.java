@@ -101,7 +101,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         Roster<G, M, T> before = change.group();
         String memberId = heartbeat.memberId();
         GroupLimits limits = rules.limits(before.id(), image);
-        admit(before, heartbeat, limits);
+        admit(before, heartbeat, image);
         M known = before.members().get(memberId);
         if (!member.equals(known)) {
             change.putMember(memberId, member);
@@ -193,8 +193,10 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         });
     }
 
-    private void admit(Roster<G, M, T> group, Heartbeat<T> heartbeat, GroupLimits limits) {
+    /** Throws what {@link #heartbeat} would throw, and changes nothing. */
+    protected final void admit(Roster<G, M, T> group, Heartbeat<T> heartbeat, MetadataImage image) {
         if (heartbeat.joins()) {
+            GroupLimits limits = rules.limits(group.id(), image);
             if (!group.members().containsKey(heartbeat.memberId())
                     && group.members().size() >= limits.maxSize()) {
                 throw new CoordinatorException(

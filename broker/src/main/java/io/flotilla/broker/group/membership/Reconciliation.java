@@ -23,7 +23,8 @@ final class Reconciliation {
         target.removeIf(eligible.negate());
         int seenEpoch = heartbeat.epoch() > 0 ? heartbeat.epoch() : now.epoch();
         Progress<T> shrunk = new Progress<>(now.epoch(), seenEpoch, now.phase(), now.assigned(), new TreeMap<>())
-                .keepingOnly(target::contains);
+                .keepingOnly(thing -> target.contains(thing)
+                        || rules.replacement(thing, target).isPresent());
         if (rules.confirmsRevocation() && shrunk.awaitsRevocation(heartbeat.owned())) {
             return shrunk;
         }
@@ -33,7 +34,14 @@ final class Reconciliation {
                 assigned.put(thing, group.targetEpoch());
             }
         }
-        Progress.Phase phase = assigned.size() == target.size() ? Progress.Phase.STABLE : Progress.Phase.UNRELEASED;
+        for (T held : shrunk.assigned().keySet()) {
+            if (rules.replacement(held, target)
+                    .filter(next -> assigned.get(next) != null)
+                    .isPresent()) {
+                assigned.remove(held);
+            }
+        }
+        Progress.Phase phase = assigned.keySet().equals(target) ? Progress.Phase.STABLE : Progress.Phase.UNRELEASED;
         boolean unchanged =
                 now.epoch() == group.targetEpoch() && now.phase() == phase && assigned.equals(now.assigned());
         return unchanged ? now : new Progress<>(group.targetEpoch(), seenEpoch, phase, assigned, new TreeMap<>());

@@ -40,10 +40,14 @@ record Endpoints(Roster<?, ?, ?> source, List<EndpointToPartitions> list, int ep
             }
         });
         List<EndpointToPartitions> list = new ArrayList<>();
-        served.forEach((endpoint, copies) -> list.add(new EndpointToPartitions(
-                endpoint,
-                partitions(TaskCopy.tasks(copies, TaskCopy.Role.ACTIVE), topology, image),
-                partitions(TaskCopy.tasks(copies, TaskCopy.Role.STANDBY), topology, image))));
+        served.forEach((endpoint, copies) -> {
+            SortedSet<TaskId> passive = TaskCopy.tasks(copies, TaskCopy.Role.STANDBY);
+            passive.addAll(TaskCopy.tasks(copies, TaskCopy.Role.WARMUP));
+            list.add(new EndpointToPartitions(
+                    endpoint,
+                    partitions(TaskCopy.tasks(copies, TaskCopy.Role.ACTIVE), topology, image),
+                    partitions(passive, topology, image)));
+        });
         return new Endpoints(group, List.copyOf(list), checksum(list));
     }
 

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 final class GroupNotes {
     private final Map<String, Note> notes = new ConcurrentHashMap<>();
 
-    /** The notes on one group. Used on the partition's loop, except that the assignor reads {@link #leftState} on any thread. */
+    /** The notes on one group. Used on the partition's loop, except that the assignor reads {@link #leftState} and {@link #lags} on any thread. */
     static final class Note {
         volatile LeftState leftState = LeftState.NONE;
+        final TaskLags lags = new TaskLags();
+        final TopologyUploads uploads = new TopologyUploads();
 
         /** The member that asked all others to shut down. It counts until the group is empty. */
         @Nullable
@@ -25,10 +27,10 @@ final class GroupNotes {
         return notes.computeIfAbsent(groupId, id -> new Note());
     }
 
-    /** Any thread. */
-    LeftState leftState(String groupId) {
+    /** Like {@link #of}, for any thread: it adds no note. */
+    Note peek(String groupId) {
         Note note = notes.get(groupId);
-        return note == null ? LeftState.NONE : note.leftState;
+        return note == null ? new Note() : note;
     }
 
     /** Drops the notes on deleted groups once they are half of all, so that the cost per call is constant on average. */

@@ -2,11 +2,15 @@ package io.flotilla.broker.group.streams;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.membership.Heartbeat;
+import io.flotilla.broker.group.membership.Progress;
+import io.flotilla.broker.group.membership.StaticMembers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
 import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Checks and reads heartbeat requests. Refusals are {@link CoordinatorException}s with INVALID_REQUEST. */
@@ -17,13 +21,18 @@ final class HeartbeatRequests {
     private HeartbeatRequests() {}
 
     /** Checks all that does not depend on the group. */
-    static void check(StreamsGroupHeartbeatRequest request) {
-        require(request.instanceId() == null, "Streams groups have no static members; unset group.instance.id.");
-        require(request.warmupTasks() == null || request.warmupTasks().isEmpty(), "Warm-up tasks are not supported.");
+    static void check(StreamsGroupHeartbeatRequest request, int formatVersion) {
         require(!request.groupId().isEmpty(), "The group id must not be empty.");
         require(!request.memberId().isEmpty(), "The member id must not be empty.");
         require(!"".equals(request.rackId()), "The rack id must not be empty.");
-        require(request.memberEpoch() >= LEAVE, "The member epoch must be -1 or more.");
+        require(!"".equals(request.instanceId()), "The instance id must not be empty.");
+        require(
+                request.instanceId() == null || formatVersion >= Application.FORMAT_VERSION,
+                "Static members of streams groups need flotilla.version 4. Finish the upgrade, or unset group.instance.id.");
+        require(request.memberEpoch() >= StaticMembers.AWAY, "The member epoch must be -2 or more.");
+        require(
+                request.memberEpoch() != StaticMembers.AWAY || request.instanceId() != null,
+                "Only a static member may leave with epoch -2.");
         require(
                 (request.activeTasks() == null) == (request.standbyTasks() == null)
                         && (request.activeTasks() == null) == (request.warmupTasks() == null),
@@ -37,7 +46,9 @@ final class HeartbeatRequests {
             require(request.rebalanceTimeoutMs() >= 0, "A joining member must send its rebalance timeout.");
             require(request.processId() != null, "A joining member must send its process id.");
             require(
-                    List.of().equals(request.activeTasks()) && List.of().equals(request.standbyTasks()),
+                    List.of().equals(request.activeTasks())
+                            && List.of().equals(request.standbyTasks())
+                            && List.of().equals(request.warmupTasks()),
                     "A joining member must send empty lists of tasks.");
             require(
                     topology.subtopologies().stream()
@@ -47,15 +58,30 @@ final class HeartbeatRequests {
         }
     }
 
-    static Heartbeat<TaskCopy> heartbeat(StreamsGroupHeartbeatRequest request) {
+    /** Returns the tasks that the member says it has, or null if it does not say. */
+    static @Nullable Set<TaskCopy> owned(StreamsGroupHeartbeatRequest request) {
         List<TaskIds> active = request.activeTasks();
         List<TaskIds> standby = request.standbyTasks();
+        List<TaskIds> warmup = request.warmupTasks();
+        return active == null || standby == null || warmup == null
+                ? null
+                : TaskCopy.parse(active, standby, warmup, TaskIds::subtopologyId, TaskIds::partitions);
+    }
+
+    /**
+     * A standby or warm-up changes its role without a revocation. A member that has yet to follow still has the task's state open, so
+     * it counts as having the task in the new role.
+     */
+    static Heartbeat<TaskCopy> heartbeat(
+            StreamsGroupHeartbeatRequest request, @Nullable Set<TaskCopy> owned, Progress<TaskCopy> progress) {
         return new Heartbeat<>(
                 request.memberId(),
                 request.memberEpoch(),
-                active == null || standby == null
+                owned == null
                         ? null
-                        : TaskCopy.parse(active, standby, TaskIds::subtopologyId, TaskIds::partitions));
+                        : owned.stream()
+                                .map(copy -> copy.successor(progress::holds).orElse(copy))
+                                .collect(Collectors.toSet()));
     }
 
     /** Returns the member with what the request says about it. A join says everything; later, null means unchanged. */
@@ -70,13 +96,16 @@ final class HeartbeatRequests {
                         || known.processId().equals(request.processId()),
                 "A member cannot change its process id; leave the group first.");
         StreamsGroupMemberMetadataValue base = known == null || request.memberEpoch() == JOIN
-                ? StreamsGroupMemberMetadataValue.builder().rackId(null).build()
+                ? StreamsGroupMemberMetadataValue.builder()
+                        .instanceId(null)
+                        .rackId(null)
+                        .build()
                 : known;
         StreamsGroupHeartbeatRequest.Topology topology = request.topology();
         StreamsGroupHeartbeatRequest.Endpoint endpoint = request.userEndpoint();
         List<StreamsGroupHeartbeatRequest.KeyValue> tags = request.clientTags();
         return new StreamsGroupMemberMetadataValue(
-                null,
+                request.instanceId() == null ? base.instanceId() : request.instanceId(),
                 request.rackId() == null ? base.rackId() : request.rackId(),
                 caller.clientId(),
                 caller.clientHost(),
@@ -93,7 +122,7 @@ final class HeartbeatRequests {
                                 .toList());
     }
 
-    private static void require(boolean holds, String otherwise) {
+    static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new CoordinatorException(ErrorCode.INVALID_REQUEST, otherwise);
         }

@@ -12,7 +12,7 @@ import org.pcollections.TreePVector;
 
 /**
  * The tasks whose state departed members left on their processes' disks. A restarted process keeps its id but has new members, and
- * they do not report their state, so this is all that lets the assignor give it its tasks back. Only a hint, and never written to
+ * those before Kafka 4.4 do not report their state, so this is all that lets the assignor give it its tasks back. Only a hint, and never written to
  * the log. Immutable.
  *
  * @param entries one for each process, the oldest first

@@ -2,6 +2,7 @@ package io.flotilla.broker.group.streams;
 
 import static io.flotilla.broker.group.streams.TaskCopy.Role.ACTIVE;
 import static io.flotilla.broker.group.streams.TaskCopy.Role.STANDBY;
+import static io.flotilla.broker.group.streams.TaskCopy.Role.WARMUP;
 
 import io.flotilla.broker.group.membership.GroupFormat;
 import io.flotilla.broker.group.membership.Progress;
@@ -13,9 +14,12 @@ import io.flotilla.wire.message.StreamsGroupCurrentMemberAssignmentValue;
 import io.flotilla.wire.message.StreamsGroupCurrentMemberAssignmentValue.TaskIds;
 import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
 import io.flotilla.wire.message.StreamsGroupMetadataValue;
+import io.flotilla.wire.message.StreamsGroupMetadataValue.Config;
 import io.flotilla.wire.message.StreamsGroupTargetAssignmentMemberValue;
+import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyValue;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -27,8 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class StreamsFormat implements GroupFormat<Application, StreamsGroupMemberMetadataValue, TaskCopy> {
     static final int TOPOLOGY = 23;
 
-    private static final Types TYPES = new Types(17, 19, 20, 21, 22, List.of(TOPOLOGY));
+    /** Flotilla's own type, since format version 4. Kafka leaves descriptions to a plug-in. */
+    static final int DESCRIPTION = 10_000;
+
+    private static final Types TYPES = new Types(17, 19, 20, 21, 22, List.of(TOPOLOGY, DESCRIPTION));
     private static final String STANDBYS = "num.standby.replicas";
+    private static final String RACK_TAGS = "rack.aware.assignment.tags";
 
     /** In the order of Kafka's codes, which start at 1 for these members. */
     private static final List<Progress.Phase> STATES =
@@ -46,40 +54,55 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
 
     @Override
     public Message groupValue(int epoch, Application state) {
-        return new StreamsGroupMetadataValue(
-                epoch,
-                state.metadataHash(),
-                state.validatedEpoch(),
-                List.of(new StreamsGroupMetadataValue.Config(STANDBYS, Integer.toString(state.standbys()))),
-                -1,
-                -1);
+        List<Config> configs = new ArrayList<>();
+        configs.add(new Config(STANDBYS, Integer.toString(state.standbys())));
+        if (!state.rackTags().isEmpty()) {
+            configs.add(new Config(RACK_TAGS, String.join(",", state.rackTags())));
+        }
+        return StreamsGroupMetadataValue.builder()
+                .epoch(epoch)
+                .metadataHash(state.metadataHash())
+                .validatedTopologyEpoch(state.validatedEpoch())
+                .lastAssignmentConfigs(configs)
+                .build();
     }
 
     @Override
     public GroupValue<Application> readGroup(Application before, ByteBuf in, short version) {
         StreamsGroupMetadataValue value = StreamsGroupMetadataValue.read(in, version);
-        int standbys =
-                Objects.requireNonNullElse(value.lastAssignmentConfigs(), List.<StreamsGroupMetadataValue.Config>of())
-                        .stream()
-                        .filter(config ->
-                                config.key().equals(STANDBYS) && config.value().matches("\\d{1,9}"))
-                        .mapToInt(config -> Integer.parseInt(config.value()))
-                        .findFirst()
-                        .orElse(0);
+        int standbys = 0;
+        List<String> rackTags = List.of();
+        for (Config config : Objects.requireNonNullElse(value.lastAssignmentConfigs(), List.<Config>of())) {
+            if (config.key().equals(STANDBYS) && config.value().matches("\\d{1,9}")) {
+                standbys = Integer.parseInt(config.value());
+            } else if (config.key().equals(RACK_TAGS)) {
+                rackTags = List.of(config.value().split(",", -1));
+            }
+        }
         return new GroupValue<>(
                 value.epoch(),
-                new Application(before.topology(), value.metadataHash(), value.validatedTopologyEpoch(), standbys));
+                before.withInputs(value.metadataHash(), value.validatedTopologyEpoch(), standbys, rackTags));
     }
 
     @Override
     public Application replayOther(Application before, RecordKey key, @Nullable ByteBuf in, short version) {
-        Topology topology = in == null ? null : new Topology(StreamsGroupTopologyValue.read(in, version));
-        return new Application(topology, before.metadataHash(), before.validatedEpoch(), before.standbys());
+        return key.type() == TOPOLOGY
+                ? before.withTopology(in == null ? null : new Topology(StreamsGroupTopologyValue.read(in, version)))
+                : before.withDescription(
+                        in == null ? null : StreamsGroupTopologyDescriptionUpdateRequest.read(in, version));
     }
 
+    /** The description comes first, so that a deletion that is cut short cannot leave it to another topology. */
     @Override
     public List<RecordKey> otherKeys(String groupId, Application state) {
-        return state.topology() == null ? List.of() : List.of(new RecordKey(TOPOLOGY, groupId, null));
+        List<RecordKey> keys = new ArrayList<>();
+        if (state.description() != null) {
+            keys.add(new RecordKey(DESCRIPTION, groupId, null));
+        }
+        if (state.topology() != null) {
+            keys.add(new RecordKey(TOPOLOGY, groupId, null));
+        }
+        return keys;
     }
 
     @Override
@@ -97,7 +120,7 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
         return new StreamsGroupTargetAssignmentMemberValue(
                 TaskCopy.list(target, ACTIVE, StreamsGroupTargetAssignmentMemberValue.TaskIds::new),
                 TaskCopy.list(target, STANDBY, StreamsGroupTargetAssignmentMemberValue.TaskIds::new),
-                List.of());
+                TaskCopy.list(target, WARMUP, StreamsGroupTargetAssignmentMemberValue.TaskIds::new));
     }
 
     @Override
@@ -106,6 +129,7 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
         return TaskCopy.parse(
                 value.activeTasks(),
                 value.standbyTasks(),
+                value.warmupTasks(),
                 StreamsGroupTargetAssignmentMemberValue.TaskIds::subtopologyId,
                 StreamsGroupTargetAssignmentMemberValue.TaskIds::partitions);
     }
@@ -117,9 +141,11 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
                 .previousMemberEpoch(progress.previousEpoch())
                 .state((byte) (1 + STATES.indexOf(progress.phase())))
                 .activeTasks(actives(progress.assigned()))
-                .standbyTasks(standbys(progress.assigned()))
+                .standbyTasks(passives(progress.assigned(), STANDBY))
+                .warmupTasks(passives(progress.assigned(), WARMUP))
                 .activeTasksPendingRevocation(actives(progress.revoking()))
-                .standbyTasksPendingRevocation(standbys(progress.revoking()))
+                .standbyTasksPendingRevocation(passives(progress.revoking(), STANDBY))
+                .warmupTasksPendingRevocation(passives(progress.revoking(), WARMUP))
                 .build();
     }
 
@@ -131,8 +157,12 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
                 epoch,
                 value.previousMemberEpoch(),
                 Progress.Phase.of(value.state() - 1),
-                held(value.activeTasks(), value.standbyTasks(), epoch),
-                held(value.activeTasksPendingRevocation(), value.standbyTasksPendingRevocation(), epoch));
+                held(value.activeTasks(), value.standbyTasks(), value.warmupTasks(), epoch),
+                held(
+                        value.activeTasksPendingRevocation(),
+                        value.standbyTasksPendingRevocation(),
+                        value.warmupTasksPendingRevocation(),
+                        epoch));
     }
 
     private static List<TaskIds> actives(SortedMap<TaskCopy, Integer> held) {
@@ -147,15 +177,16 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
                                 .toList()));
     }
 
-    /** Standbys commit no offsets, so Kafka stores no epochs for them. */
-    private static List<TaskIds> standbys(SortedMap<TaskCopy, Integer> held) {
+    /** Only active tasks commit offsets, so Kafka stores no epochs for the others. */
+    private static List<TaskIds> passives(SortedMap<TaskCopy, Integer> held, TaskCopy.Role role) {
         return TaskCopy.list(
-                held.keySet(), STANDBY, (subtopology, partitions) -> new TaskIds(subtopology, partitions, List.of()));
+                held.keySet(), role, (subtopology, partitions) -> new TaskIds(subtopology, partitions, List.of()));
     }
 
-    private static SortedMap<TaskCopy, Integer> held(List<TaskIds> active, List<TaskIds> standby, int memberEpoch) {
+    private static SortedMap<TaskCopy, Integer> held(
+            List<TaskIds> active, List<TaskIds> standby, List<TaskIds> warmup, int memberEpoch) {
         SortedMap<TaskCopy, Integer> held = new TreeMap<>();
-        TaskCopy.parse(active, standby, TaskIds::subtopologyId, TaskIds::partitions)
+        TaskCopy.parse(active, standby, warmup, TaskIds::subtopologyId, TaskIds::partitions)
                 .forEach(copy -> held.put(copy, memberEpoch));
         for (TaskIds tasks : active) {
             List<Integer> epochs = Objects.requireNonNullElse(tasks.assignmentEpochs(), List.of());

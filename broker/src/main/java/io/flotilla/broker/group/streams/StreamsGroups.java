@@ -2,9 +2,12 @@ package io.flotilla.broker.group.streams;
 
 import static io.flotilla.broker.group.streams.TaskCopy.Role.ACTIVE;
 import static io.flotilla.broker.group.streams.TaskCopy.Role.STANDBY;
+import static io.flotilla.broker.group.streams.TaskCopy.Role.WARMUP;
 
+import io.flotilla.broker.config.GroupConfig;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.GroupContext;
 import io.flotilla.broker.group.membership.Change;
@@ -13,6 +16,7 @@ import io.flotilla.broker.group.membership.MemberGroups;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.Roster;
 import io.flotilla.broker.group.membership.Standing;
+import io.flotilla.broker.group.membership.StaticMembers;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.group.streams.topology.Layout;
 import io.flotilla.broker.group.streams.topology.Status;
@@ -29,6 +33,7 @@ import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatResponse;
 import io.flotilla.wire.message.StreamsGroupHeartbeatResponse.TaskIds;
 import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
+import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,69 +49,120 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
     private final Supplier<MetadataImage> metadata;
     private final GroupConfigs configs;
     private final GroupNotes notes;
+    private final Clock clock;
+    private final WarmupWatch warmups;
+    private final StaticMembers<Application, StreamsGroupMemberMetadataValue, TaskCopy> statics =
+            new StaticMembers<>(this, StreamsGroupMemberMetadataValue::instanceId);
 
     /**
      * The sender of a heartbeat.
      *
+     * @param version of its request
      * @param mayDescribe whether it may describe a topic
      */
-    public record Caller(String clientId, String clientHost, Predicate<String> mayDescribe) {}
+    public record Caller(String clientId, String clientHost, int version, Predicate<String> mayDescribe) {}
 
     /** A group may have {@code maxSize} members; {@code rebalances} counts the computed assignments. */
-    public StreamsGroups(GroupContext context, GroupConfigs configs, int maxSize, Counter rebalances) {
-        this(context, configs, maxSize, rebalances, new GroupNotes());
+    public StreamsGroups(
+            GroupContext context, GroupConfigs configs, int maxSize, Counter rebalances, ChangelogEnds changelogs) {
+        this(context, configs, maxSize, rebalances, new WarmupWatch(new GroupNotes(), changelogs, context.clock()));
     }
 
     private StreamsGroups(
-            GroupContext context, GroupConfigs configs, int maxSize, Counter rebalances, GroupNotes notes) {
-        super(context, new StreamsFormat(), new StreamsRules(configs, maxSize, notes, rebalances));
+            GroupContext context, GroupConfigs configs, int maxSize, Counter rebalances, WarmupWatch warmups) {
+        super(
+                context,
+                new StreamsFormat(),
+                new StreamsRules(configs, maxSize, warmups.notes(), rebalances, context.clock()));
         this.metadata = context.metadata();
         this.configs = configs;
-        this.notes = notes;
+        this.notes = warmups.notes();
+        this.clock = context.clock();
+        this.warmups = warmups;
     }
 
     /** Lets a member join, stay or leave. */
     public Outcome<HeartbeatResult> heartbeat(StreamsGroupHeartbeatRequest request, Caller caller) {
-        HeartbeatRequests.check(request);
+        MetadataImage image = metadata.get();
+        HeartbeatRequests.check(request, image.features().formatVersion());
         notes.prune(groupIds());
-        if (request.memberEpoch() == HeartbeatRequests.LEAVE) {
-            return leave(request);
+        boolean joins = request.memberEpoch() == HeartbeatRequests.JOIN;
+        var change = open(request.groupId(), joins);
+        if (request.instanceId() != null && !joins) {
+            statics.require(change.group(), request.instanceId(), request.memberId());
         }
-        Heartbeat<TaskCopy> heartbeat = HeartbeatRequests.heartbeat(request);
-        var change = open(request.groupId(), heartbeat.joins());
+        if (request.memberEpoch() < 0) {
+            return leave(change, request);
+        }
+        boolean first = change.group().members().isEmpty();
         Topology topology = topology(change, request, caller);
+        if (request.instanceId() != null && joins) {
+            takeOver(change, request, request.instanceId());
+        }
         var member = HeartbeatRequests.member(
                 request, caller, change.group().members().get(request.memberId()));
-        Standing<TaskCopy> standing = heartbeat(change, heartbeat, member);
+        StreamsGroupHeartbeatResponse.Builder response = reconcile(change, request, caller, member, image);
 
-        GroupNotes.Note note = notes.of(request.groupId());
-        if (heartbeat.joins()) {
+        var group = change.group();
+        GroupNotes.Note note = notes.of(group.id());
+        if (joins) {
             note.leftState = note.leftState.joined(member.processId());
+            note.lags.retain(group.members().keySet());
+        }
+        if (first) {
+            note.uploads.restarted();
         }
         noteShutdown(request);
-        StreamsGroupHeartbeatResponse.Builder response = response(request, heartbeat, standing);
-        Endpoints endpoints = endpoints(change.group(), topology);
+        if (caller.version() > 0 && image.features().formatVersion() >= Application.FORMAT_VERSION) {
+            warmups.measure(group, request.memberId(), topology, image);
+            response.topologyDescriptionRequired(
+                    member.topologyEpoch() == topology.epoch() && note.uploads.ask(group.state(), clock.millis()));
+        }
+        Endpoints endpoints = endpoints(group, topology);
         response.endpointInformationEpoch(endpoints.epoch());
-        if (heartbeat.joins() || request.endpointInformationEpoch() != endpoints.epoch()) {
+        if (joins || request.endpointInformationEpoch() != endpoints.epoch()) {
             response.partitionsByUserEndpoint(endpoints.list());
         }
-        return change.finish(withStatuses(response, change.group(), member.topologyEpoch() < topology.epoch()));
+        return change.finish(withStatuses(response, group, memberStatuses(member, caller, group.state(), topology)));
+    }
+
+    /** Stores the description of a group's topology that a member uploads. */
+    public Outcome<Boolean> describeTopology(StreamsGroupTopologyDescriptionUpdateRequest request) {
+        TopologyUploads.check(request, metadata.get().features().formatVersion());
+        var change = open(request.groupId(), false);
+        notes.of(request.groupId()).uploads.store(change, request);
+        return change.finish(true);
     }
 
     /**
      * Describes a group.
      *
-     * @throws CoordinatorException GROUP_ID_NOT_FOUND, or TOPIC_AUTHORIZATION_FAILED if the description would name a hidden topic
+     * @param withGraph whether to add the uploaded description of its topology
+     * @throws CoordinatorException GROUP_ID_NOT_FOUND, or TOPIC_AUTHORIZATION_FAILED if the topology has a hidden topic
      */
-    public Outcome<StreamsGroupDescribeResponse.Group.Builder> describe(String groupId, Predicate<String> mayDescribe) {
+    public Outcome<StreamsGroupDescribeResponse.Group.Builder> describe(
+            String groupId, boolean withGraph, Predicate<String> mayDescribe) {
         var group = group(groupId);
+        MetadataImage image = metadata.get();
         Optional.ofNullable(group.state().topology()).ifPresent(topology -> authorize(topology, mayDescribe));
-        return Outcome.read(Descriptions.of(group, metadata.get()).groupState(state(groupId)));
+        var description =
+                Descriptions.of(group, notes.peek(groupId).lags, image).groupState(state(groupId));
+        if (withGraph) {
+            // Clients name internal topics without the application's prefix, and no ACL covers such a name.
+            Descriptions.addGraph(
+                    description, group.state(), topic -> image.topic(topic) != null && !mayDescribe.test(topic));
+        }
+        return Outcome.read(description);
     }
 
-    private Outcome<HeartbeatResult> leave(StreamsGroupHeartbeatRequest request) {
-        var change = open(request.groupId(), false);
-        remove(change, List.of(request.memberId()), "left");
+    private Outcome<HeartbeatResult> leave(
+            Change<Application, StreamsGroupMemberMetadataValue, TaskCopy> change,
+            StreamsGroupHeartbeatRequest request) {
+        if (request.memberEpoch() == HeartbeatRequests.LEAVE) {
+            remove(change, List.of(request.memberId()), "left");
+        } else {
+            statics.park(change, request.memberId());
+        }
         if (!change.group().members().isEmpty()) {
             noteShutdown(request);
         }
@@ -114,6 +170,54 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
                 .memberId(request.memberId())
                 .memberEpoch(request.memberEpoch());
         return change.finish(new HeartbeatResult(response, List.of(), List.of()));
+    }
+
+    /** Gives a static member its predecessor's tasks. One in another process has none of their state, and joins as a new member. */
+    private void takeOver(
+            Change<Application, StreamsGroupMemberMetadataValue, TaskCopy> change,
+            StreamsGroupHeartbeatRequest request,
+            String instanceId) {
+        String formerId = statics.find(change.group(), instanceId);
+        if (formerId == null) {
+            return;
+        }
+        statics.requireReleased(change.group(), formerId, request.memberId());
+        if (change.group().requireMember(formerId).processId().equals(request.processId())) {
+            statics.replace(change, formerId, request.memberId());
+        } else {
+            drop(change, formerId);
+            change.requireAssignment();
+        }
+    }
+
+    /** Moves the member toward its target, and starts the response. */
+    private StreamsGroupHeartbeatResponse.Builder reconcile(
+            Change<Application, StreamsGroupMemberMetadataValue, TaskCopy> change,
+            StreamsGroupHeartbeatRequest request,
+            Caller caller,
+            StreamsGroupMemberMetadataValue member,
+            MetadataImage image) {
+        GroupConfig.TaskPlacement config = configs.of(image, request.groupId()).tasks();
+        Set<TaskCopy> owned = HeartbeatRequests.owned(request);
+        Heartbeat<TaskCopy> heartbeat =
+                HeartbeatRequests.heartbeat(request, owned, change.group().progress(request.memberId()));
+        admit(change.group(), heartbeat, image); // A refused member must leave no report.
+        warmups.report(change, request, caller.version(), config, image);
+        Standing<TaskCopy> standing = heartbeat(change, heartbeat, member);
+        var response = StreamsGroupHeartbeatResponse.builder()
+                .memberId(request.memberId())
+                .memberEpoch(standing.progress().epoch())
+                .heartbeatIntervalMs(standing.heartbeatIntervalMs())
+                .taskOffsetIntervalMs(config.offsetIntervalMs())
+                .acceptableRecoveryLag(config.acceptableLag());
+        Set<TaskCopy> assigned = standing.progress().assigned().keySet();
+        // A member that missed a response reports its tasks again, and they show what it missed.
+        if (standing.assignmentChanged() || (owned != null && !assigned.equals(owned))) {
+            response.activeTasks(TaskCopy.list(assigned, ACTIVE, TaskIds::new))
+                    .standbyTasks(TaskCopy.list(assigned, STANDBY, TaskIds::new))
+                    .warmupTasks(TaskCopy.list(assigned, WARMUP, TaskIds::new));
+        }
+        return response;
     }
 
     private void noteShutdown(StreamsGroupHeartbeatRequest request) {
@@ -162,23 +266,6 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
         }
     }
 
-    private static StreamsGroupHeartbeatResponse.Builder response(
-            StreamsGroupHeartbeatRequest request, Heartbeat<TaskCopy> heartbeat, Standing<TaskCopy> standing) {
-        Progress<TaskCopy> progress = standing.progress();
-        var response = StreamsGroupHeartbeatResponse.builder()
-                .memberId(request.memberId())
-                .memberEpoch(progress.epoch())
-                .heartbeatIntervalMs(standing.heartbeatIntervalMs());
-        Set<TaskCopy> assigned = progress.assigned().keySet();
-        // A member that missed a response reports its tasks again, and they show what it missed.
-        if (standing.assignmentChanged() || (heartbeat.owned() != null && !assigned.equals(heartbeat.owned()))) {
-            response.activeTasks(TaskCopy.list(assigned, ACTIVE, TaskIds::new))
-                    .standbyTasks(TaskCopy.list(assigned, STANDBY, TaskIds::new))
-                    .warmupTasks(List.of());
-        }
-        return response;
-    }
-
     @SuppressWarnings("ReferenceEquality") // A roster is immutable, and each change replaces it.
     private Endpoints endpoints(
             Roster<Application, StreamsGroupMemberMetadataValue, TaskCopy> group, Topology topology) {
@@ -189,13 +276,28 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
         return note.endpoints;
     }
 
-    private HeartbeatResult withStatuses(
-            StreamsGroupHeartbeatResponse.Builder response, Roster<Application, ?, ?> group, boolean staleTopology) {
+    private static List<Status> memberStatuses(
+            StreamsGroupMemberMetadataValue member, Caller caller, Application application, Topology topology) {
         List<Status> statuses = new ArrayList<>();
-        List<CreateTopicsRequest.Topic> toCreate = List.of();
-        if (staleTopology) {
+        if (member.topologyEpoch() < topology.epoch()) {
             statuses.add(new Status(Status.Code.STALE_TOPOLOGY, "The member's topology is older than the group's."));
         }
+        List<String> missing = application.rackTags().stream()
+                .filter(key -> StreamsRules.tag(member, key).isEmpty())
+                .toList();
+        if (caller.version() > 0 && !missing.isEmpty()) {
+            statuses.add(new Status(
+                    Status.Code.MISSING_CLIENT_TAGS,
+                    "The group spreads standbys over client tags that this member lacks: " + Status.summary(missing)
+                            + ". Set client.tag.NAME in the application."));
+        }
+        return statuses;
+    }
+
+    private HeartbeatResult withStatuses(
+            StreamsGroupHeartbeatResponse.Builder response, Roster<Application, ?, ?> group, List<Status> ofMember) {
+        List<Status> statuses = new ArrayList<>(ofMember);
+        List<CreateTopicsRequest.Topic> toCreate = List.of();
         if (group.epoch() > group.targetEpoch()) {
             statuses.add(new Status(Status.Code.ASSIGNMENT_DELAYED, "The next assignment waits for more changes."));
         }
@@ -230,6 +332,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
                 note.leftState = note.leftState.departed(member.processId(), tasks);
             }
         });
+        note.lags.retain(change.group().members().keySet());
         if (change.group().members().isEmpty()) {
             note.shutdownRequester = null;
         }

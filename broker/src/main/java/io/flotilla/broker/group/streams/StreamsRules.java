@@ -2,22 +2,29 @@ package io.flotilla.broker.group.streams;
 
 import static io.flotilla.broker.group.streams.TaskCopy.Role.ACTIVE;
 import static io.flotilla.broker.group.streams.TaskCopy.Role.STANDBY;
+import static io.flotilla.broker.group.streams.TaskCopy.Role.WARMUP;
 
 import io.flotilla.broker.config.GroupConfig;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.group.membership.GroupLimits;
 import io.flotilla.broker.group.membership.GroupRules;
 import io.flotilla.broker.group.membership.Roster;
 import io.flotilla.broker.group.membership.TopicPartitions;
 import io.flotilla.broker.group.streams.topology.Layout;
 import io.flotilla.broker.group.streams.topology.StickyAssignor;
+import io.flotilla.broker.group.streams.topology.TaskId;
 import io.flotilla.broker.group.streams.topology.Topology;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,8 +36,10 @@ final class StreamsRules implements GroupRules<Application, StreamsGroupMemberMe
     private final int maxSize;
     private final GroupNotes notes;
     private final Counter rebalances;
+    private final Clock clock;
 
-    StreamsRules(GroupConfigs configs, int maxSize, GroupNotes notes, Counter rebalances) {
+    StreamsRules(GroupConfigs configs, int maxSize, GroupNotes notes, Counter rebalances, Clock clock) {
+        this.clock = clock;
         this.configs = configs;
         this.maxSize = maxSize;
         this.notes = notes;
@@ -60,38 +69,55 @@ final class StreamsRules implements GroupRules<Application, StreamsGroupMemberMe
         long hash = TopicPartitions.hash(topology.topics(), image);
         boolean ready =
                 (hash == before.metadataHash() && before.isReady()) || before.layout(image) instanceof Layout.Ready;
-        return new Application(
-                topology,
-                hash,
-                ready ? topology.epoch() : Application.NOT_VALIDATED,
-                configs.of(image, group.id()).streamsStandbyReplicas());
+        GroupConfig.TaskPlacement config = configs.of(image, group.id()).tasks();
+        return before.withInputs(
+                hash, ready ? topology.epoch() : Application.NOT_VALIDATED, config.standbys(), config.rackTags());
     }
 
-    /** The assignor looks only at the process id, and that never changes. */
+    /** The assignor also looks at the process id, but that never changes. */
     @Override
     public boolean affectsAssignment(StreamsGroupMemberMetadataValue before, StreamsGroupMemberMetadataValue after) {
-        return false;
+        return !Set.copyOf(before.clientTags()).equals(Set.copyOf(after.clientTags()));
     }
 
     @Override
     public Map<String, SortedSet<TaskCopy>> assign(
             Roster<Application, StreamsGroupMemberMetadataValue, TaskCopy> group, MetadataImage image) {
+        GroupConfig.TaskPlacement config = configs.of(image, group.id()).tasks();
+        GroupNotes.Note note = notes.peek(group.id());
         List<StickyAssignor.Member> members = new ArrayList<>();
+        Map<String, Set<TaskId>> storedState = new HashMap<>();
+        note.leftState.byProcess().forEach((process, tasks) -> storedState.put(process, new HashSet<>(tasks)));
         group.members().forEach((id, member) -> {
             SortedSet<TaskCopy> target = group.target(id);
-            var previous =
-                    new StickyAssignor.Assignment(TaskCopy.tasks(target, ACTIVE), TaskCopy.tasks(target, STANDBY));
-            members.add(new StickyAssignor.Member(id, member.processId(), previous));
+            var previous = new StickyAssignor.Assignment(
+                    TaskCopy.tasks(target, ACTIVE), TaskCopy.tasks(target, STANDBY), TaskCopy.tasks(target, WARMUP));
+            List<String> racks = group.state().rackTags().stream()
+                    .map(key -> tag(member, key).orElse(""))
+                    .toList();
+            members.add(new StickyAssignor.Member(id, member.processId(), racks, previous));
+            storedState
+                    .computeIfAbsent(member.processId(), process -> new HashSet<>())
+                    .addAll(note.lags.report(id).offsets().keySet());
         });
         Map<String, SortedSet<TaskCopy>> targets = new TreeMap<>();
         StickyAssignor.assign(
                         tasks(group.state(), image),
-                        group.state().standbys(),
+                        new StickyAssignor.Copies(group.state().standbys(), WarmupWatch.limit(config, image)),
                         members,
-                        notes.leftState(group.id()).byProcess())
+                        storedState,
+                        note.lags.table(clock.millis(), config.acceptableLag()))
                 .forEach((id, assignment) -> targets.put(id, copies(assignment)));
         rebalances.increment();
         return targets;
+    }
+
+    /** Returns a member's value of a client tag. */
+    static Optional<String> tag(StreamsGroupMemberMetadataValue member, String key) {
+        return member.clientTags().stream()
+                .filter(tag -> tag.key().equals(key))
+                .map(StreamsGroupMemberMetadataValue.KeyValue::value)
+                .findFirst();
     }
 
     @Override
@@ -107,14 +133,19 @@ final class StreamsRules implements GroupRules<Application, StreamsGroupMemberMe
     @Override
     public boolean isBlocked(
             Roster<Application, StreamsGroupMemberMetadataValue, TaskCopy> group, String memberId, TaskCopy copy) {
-        List<String> actives = group.otherHolders(memberId, new TaskCopy(copy.task(), ACTIVE));
-        if (copy.role() == ACTIVE && !actives.isEmpty()) {
+        if (copy.role() == ACTIVE && !group.otherHolders(memberId, copy).isEmpty()) {
             return true;
         }
         String process = group.requireMember(memberId).processId();
-        return Stream.concat(
-                        actives.stream(), group.otherHolders(memberId, new TaskCopy(copy.task(), STANDBY)).stream())
+        return Stream.of(TaskCopy.Role.values())
+                .flatMap(role -> group.otherHolders(memberId, copy.as(role)).stream())
                 .anyMatch(holder -> group.requireMember(holder).processId().equals(process));
+    }
+
+    /** A client that closed a standby or warm-up before its promotion would lose the state that it holds in memory. */
+    @Override
+    public Optional<TaskCopy> replacement(TaskCopy held, Set<TaskCopy> target) {
+        return held.successor(target::contains);
     }
 
     @Override
@@ -130,6 +161,7 @@ final class StreamsRules implements GroupRules<Application, StreamsGroupMemberMe
         SortedSet<TaskCopy> copies = new TreeSet<>();
         assignment.active().forEach(task -> copies.add(new TaskCopy(task, ACTIVE)));
         assignment.standby().forEach(task -> copies.add(new TaskCopy(task, STANDBY)));
+        assignment.warmup().forEach(task -> copies.add(new TaskCopy(task, WARMUP)));
         return copies;
     }
 }

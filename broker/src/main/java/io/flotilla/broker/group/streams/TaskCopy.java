@@ -4,12 +4,15 @@ import io.flotilla.broker.group.streams.topology.TaskId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What a streams group assigns: a task in one role. */
 public record TaskCopy(TaskId task, Role role) implements Comparable<TaskCopy> {
@@ -18,7 +21,9 @@ public record TaskCopy(TaskId task, Role role) implements Comparable<TaskCopy> {
         /** Processes its input. One member of the group does. */
         ACTIVE,
         /** Keeps a copy of its state up to date. */
-        STANDBY
+        STANDBY,
+        /** Builds a copy of its state, and becomes active once that has caught up. */
+        WARMUP
     }
 
     @Override
@@ -46,12 +51,37 @@ public record TaskCopy(TaskId task, Role role) implements Comparable<TaskCopy> {
                 .toList();
     }
 
-    /** Reverses {@link #list} for both roles. */
+    /** Returns the same task in a role. */
+    TaskCopy as(Role other) {
+        return new TaskCopy(task, other);
+    }
+
+    /** Returns the task in another role that passes the test, if this is a standby or a warm-up. */
+    Optional<TaskCopy> successor(Predicate<TaskCopy> wanted) {
+        return role == Role.ACTIVE
+                ? Optional.empty()
+                : Stream.of(Role.values())
+                        .filter(other -> other != role)
+                        .map(this::as)
+                        .filter(wanted)
+                        .findFirst();
+    }
+
+    /** Reverses {@link #list} for all roles. */
     static <E> SortedSet<TaskCopy> parse(
-            List<E> active, List<E> standby, Function<E, String> subtopology, Function<E, List<Integer>> partitions) {
+            List<E> active,
+            List<E> standby,
+            List<E> warmup,
+            Function<E, String> subtopology,
+            Function<E, List<Integer>> partitions) {
         SortedSet<TaskCopy> copies = new TreeSet<>();
         for (Role role : Role.values()) {
-            for (E element : role == Role.ACTIVE ? active : standby) {
+            for (E element :
+                    switch (role) {
+                        case ACTIVE -> active;
+                        case STANDBY -> standby;
+                        case WARMUP -> warmup;
+                    }) {
                 for (int partition : partitions.apply(element)) {
                     copies.add(new TaskCopy(new TaskId(subtopology.apply(element), partition), role));
                 }

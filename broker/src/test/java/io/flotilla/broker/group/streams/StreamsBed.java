@@ -23,21 +23,27 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterConfigRecord;
+import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.StreamsGroupDescribeResponse;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
+import io.flotilla.wire.message.StreamsGroupHeartbeatRequest.TaskOffset;
 import io.flotilla.wire.message.StreamsGroupHeartbeatResponse;
 import io.flotilla.wire.message.StreamsGroupHeartbeatResponse.TaskIds;
+import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
+import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest.TopologyDescription;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.Unpooled;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -46,6 +52,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /** A group coordinator on a partition in memory, in virtual time, with the topics and the members of one application. */
 final class StreamsBed {
@@ -60,6 +67,10 @@ final class StreamsBed {
     private static final Counter REBALANCES = new Metrics().counter("rebalances", "Assignments");
 
     final TestLoop loop = new TestLoop();
+
+    /** Where each changelog partition ends, as its leader says; negative if no leader answers. */
+    long changelogEnd;
+
     private final MetadataState metadata;
     private MachineHost<GroupMachine> host = newHost();
     TestPartition partition = new TestPartition(loop, host);
@@ -67,6 +78,7 @@ final class StreamsBed {
     /** Starts with the topics of {@link Topologies#COUNTER}. */
     StreamsBed() {
         this(new MetadataState());
+        setFormatVersion(4);
         createTopic("in", PARTITIONS);
         createTopic("log", PARTITIONS);
     }
@@ -103,8 +115,13 @@ final class StreamsBed {
         apply(new ClusterTopicRemovalRecord(metadata.topicsByName.get(name).id()));
     }
 
-    void configure(String key, int value) {
-        apply(new ClusterConfigRecord(ConfigResource.GROUP, GROUP, key, Integer.toString(value)));
+    void setFormatVersion(int level) {
+        apply(new ClusterFeaturesRecord(
+                metadata.offset + 1, List.of(new ClusterFeaturesRecord.Level("flotilla.version", (short) level))));
+    }
+
+    void configure(String key, Object value) {
+        apply(new ClusterConfigRecord(ConfigResource.GROUP, GROUP, key, value.toString()));
     }
 
     private void apply(Message message) {
@@ -129,7 +146,11 @@ final class StreamsBed {
     }
 
     StreamsGroupDescribeResponse.Group describe() {
-        return ask(machine -> machine.type(StreamsGroups.class).describe(GROUP, topic -> true))
+        return describe(true, topic -> true);
+    }
+
+    StreamsGroupDescribeResponse.Group describe(boolean withGraph, Predicate<String> mayDescribe) {
+        return ask(machine -> machine.type(StreamsGroups.class).describe(GROUP, withGraph, mayDescribe))
                 .build();
     }
 
@@ -165,12 +186,20 @@ final class StreamsBed {
         }
     }
 
+    private CompletableFuture<Map<PartitionId, Long>> highWatermarks(Set<PartitionId> partitions) {
+        return CompletableFuture.supplyAsync(
+                () -> partitions.stream()
+                        .filter(each -> changelogEnd >= 0)
+                        .collect(Collectors.toMap(each -> each, each -> changelogEnd)),
+                loop);
+    }
+
     private MachineHost<GroupMachine> newHost() {
         GroupSettings settings = new GroupSettings(6_000, 300_000, 10, 0, 3_600_000, 60_000, 100);
         GroupPlugins plugins = new GroupPlugins(
                 () -> metadata.image(),
                 loop,
-                List.of(context -> new StreamsGroups(context, CONFIGS, MAX_SIZE, REBALANCES)));
+                List.of(context -> new StreamsGroups(context, CONFIGS, MAX_SIZE, REBALANCES, this::highWatermarks)));
         RandomSource random = new RandomSource() {
             @Override
             public RandomGenerator newGenerator() {
@@ -199,6 +228,13 @@ final class StreamsBed {
         final String processId;
         StreamsGroupHeartbeatRequest.Topology topology = Topologies.COUNTER;
         Predicate<String> mayDescribe = topic -> true;
+        int version = 1;
+        String instanceId;
+        String zone;
+        /** What it reports, by partition; null for nothing. */
+        Map<Integer, Long> offsets;
+
+        Map<Integer, Long> endOffsets;
         int epoch;
         int endpointEpoch = -1;
         SortedSet<TaskCopy> owned = new TreeSet<>();
@@ -218,18 +254,38 @@ final class StreamsBed {
                     .activeTasks(TaskCopy.list(owned, TaskCopy.Role.ACTIVE, StreamsGroupHeartbeatRequest.TaskIds::new))
                     .standbyTasks(
                             TaskCopy.list(owned, TaskCopy.Role.STANDBY, StreamsGroupHeartbeatRequest.TaskIds::new))
-                    .warmupTasks(List.of());
+                    .warmupTasks(TaskCopy.list(owned, TaskCopy.Role.WARMUP, StreamsGroupHeartbeatRequest.TaskIds::new))
+                    .instanceId(instanceId)
+                    .taskOffsets(sums(offsets))
+                    .taskEndOffsets(sums(endOffsets));
             return epoch != 0
                     ? request
                     : request.topology(topology)
                             .processId(processId)
+                            .clientTags(
+                                    zone == null
+                                            ? List.of()
+                                            : List.of(new StreamsGroupHeartbeatRequest.KeyValue("zone", zone)))
                             .rebalanceTimeoutMs(REBALANCE_MS)
                             .userEndpoint(new StreamsGroupHeartbeatRequest.Endpoint(processId, 80));
         }
 
+        private List<TaskOffset> sums(Map<Integer, Long> byPartition) {
+            return byPartition == null
+                    ? null
+                    : byPartition.entrySet().stream()
+                            .map(sum -> new TaskOffset("0", sum.getKey(), sum.getValue()))
+                            .toList();
+        }
+
+        void upload(TopologyDescription description) {
+            var request = new StreamsGroupTopologyDescriptionUpdateRequest(GROUP, id, topology.epoch(), description);
+            ask(machine -> machine.type(StreamsGroups.class).describeTopology(request));
+        }
+
         /** Sends a request without acting on the response, as if that were lost. */
         StreamsGroupHeartbeatResponse send(StreamsGroupHeartbeatRequest.Builder request) {
-            StreamsGroups.Caller caller = new StreamsGroups.Caller("client", "/host", mayDescribe);
+            StreamsGroups.Caller caller = new StreamsGroups.Caller("client", "/host", version, mayDescribe);
             last = ask(machine -> machine.type(StreamsGroups.class).heartbeat(request.build(), caller));
             return last.response().build();
         }
@@ -240,7 +296,11 @@ final class StreamsBed {
             endpointEpoch = response.endpointInformationEpoch();
             if (response.activeTasks() != null) {
                 owned = TaskCopy.parse(
-                        response.activeTasks(), response.standbyTasks(), TaskIds::subtopologyId, TaskIds::partitions);
+                        response.activeTasks(),
+                        response.standbyTasks(),
+                        response.warmupTasks(),
+                        TaskIds::subtopologyId,
+                        TaskIds::partitions);
             }
             return response;
         }

@@ -81,6 +81,69 @@ class StreamsGroupsTest {
     }
 
     @Test
+    void standbysGoToOtherZonesAndAMemberWithoutTheTagIsWarnedFromVersion1On() {
+        Member c = bed.member("c", "three");
+        a.zone = "east";
+        b.zone = "east";
+        c.zone = "west";
+        bed.configure("streams.num.standby.replicas", 1);
+        bed.settle(a, b, c);
+        bed.configure("streams.rack.aware.assignment.tags", "zone");
+        bed.failOver();
+        bed.settle(a, b, c);
+        assertThat(c.owned).hasSize(StreamsBed.PARTITIONS);
+        assertThat(c.statuses()).isEmpty();
+
+        bed.configure("streams.rack.aware.assignment.tags", "zone, cluster");
+        b.version = 0;
+        bed.settle(a, b, c);
+        assertThat(a.statuses()).containsExactly(Status.Code.MISSING_CLIENT_TAGS);
+        assertThat(a.last.statuses().get(0).detail()).contains("lacks: cluster.");
+        assertThat(b.statuses()).isEmpty();
+    }
+
+    @Test
+    void aStaticMemberRestartsWithoutARebalance() {
+        a.instanceId = "pod-1";
+        bed.settle(a, b);
+        Member next = bed.member("a2", "one");
+        next.instanceId = "pod-1";
+        assertRefused(next::heartbeat, ErrorCode.UNRELEASED_INSTANCE_ID);
+
+        assertThat(a.send(a.request().memberEpoch(-2)).memberEpoch()).isEqualTo(-2);
+        bed.failOver();
+        bed.settle(b);
+        next.heartbeat();
+        assertThat(next.owned).isEqualTo(a.owned).hasSize(2);
+        assertThat(bed.describe().groupEpoch()).isEqualTo(a.epoch);
+        assertThat(bed.describe().members().get(0).instanceId()).isEqualTo("pod-1");
+        assertRefused(a::heartbeat, ErrorCode.FENCED_INSTANCE_ID);
+    }
+
+    @Test
+    void aStaticMemberThatReturnsInAnotherProcessBringsNoSecondCopyIntoIt() {
+        a.instanceId = "pod-1";
+        bed.configure("streams.num.standby.replicas", 1);
+        bed.settle(a, b);
+        a.send(a.request().memberEpoch(-2));
+        Member next = bed.member("a2", b.processId);
+        next.instanceId = "pod-1";
+
+        next.heartbeat();
+        assertThat(next.owned).isEmpty();
+        bed.settle(next, b);
+        assertThat(next.partitions(ACTIVE)).hasSize(2);
+    }
+
+    @Test
+    void staticMembersWaitForFormat4() {
+        bed.setFormatVersion(3);
+        a.instanceId = "pod-1";
+
+        assertRefused(a::heartbeat, ErrorCode.INVALID_REQUEST);
+    }
+
+    @Test
     void aNewCoordinatorDescribesAStableGroupAsStableBeforeAnyHeartbeat() {
         bed.settle(a, b);
         var before = bed.describe();
@@ -222,15 +285,17 @@ class StreamsGroupsTest {
     @Test
     void badRequestsWriteNothing() {
         var byPattern = Topologies.topology(Topologies.reading("0").sourceTopicRegex(List.of("in.*")));
+        var offset = new StreamsGroupHeartbeatRequest.TaskOffset("0", 1, 5);
         for (var request : List.of(
                 a.request().memberId(""),
-                a.request().instanceId("static"),
+                a.request().instanceId(""),
                 a.request().warmupTasks(null),
                 a.request().rebalanceTimeoutMs(-1),
                 a.request().processId(null),
                 a.request().topology(null),
                 a.request().topology(byPattern),
-                a.request().memberEpoch(-2))) {
+                a.request().memberEpoch(-2).topology(null),
+                a.request().taskOffsets(List.of(offset, offset)))) {
             assertRefused(() -> a.send(request), ErrorCode.INVALID_REQUEST);
         }
         var noSource = Topologies.topology(Topologies.reading("0"));
@@ -287,7 +352,7 @@ class StreamsGroupsTest {
                 .toList();
     }
 
-    private static void assertRefused(Runnable request, ErrorCode error) {
+    static void assertRefused(Runnable request, ErrorCode error) {
         assertThatThrownBy(request::run)
                 .isInstanceOfSatisfying(CoordinatorException.class, refusal -> assertThat(refusal.error())
                         .isEqualTo(error));

@@ -8,6 +8,7 @@ import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.ListedGroup;
 import io.flotilla.broker.group.streams.StreamsBed.Member;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.StreamsGroupDescribeResponse;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -21,8 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random histories of joins, departures, lost responses and failovers, and their logs after compaction. */
+/** Random histories of joins, departures, warm-ups, lost responses and failovers, and their logs after compaction. */
 class StreamsHistoriesTest {
+    private static final long END = 1_000_000;
+    private static final int TASKS = 8;
+
     private final StreamsBed bed = new StreamsBed();
     private final List<Member> members = IntStream.range(0, StreamsBed.MAX_SIZE)
             .mapToObj(i -> bed.member("member-" + i, "process-" + i % 3))
@@ -37,22 +41,40 @@ class StreamsHistoriesTest {
     void noTaskIsActiveTwiceOrTwiceInAProcessAndCompactionChangesNothing(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         bed.configure("streams.session.timeout.ms", 60_000);
-        members.get(0).heartbeat();
+        bed.configure("streams.task.offset.interval.ms", 15_000);
+        bed.changelogEnd = END;
+        for (String topic : List.of("in", "log")) {
+            bed.deleteTopic(topic);
+            bed.createTopic(topic, TASKS);
+        }
+        bed.settle(members.get(0));
+        members.get(0).upload(TopologyUploadsTest.writingTo("out"));
+        members.get(1).instanceId = "static";
+        boolean warmedUp = false;
         for (int step = 0; step < 500; step++) {
             act(members.get(random.nextInt(members.size())), random);
             assertExclusive();
+            warmedUp |= members.stream()
+                    .anyMatch(member -> !member.partitions(TaskCopy.Role.WARMUP).isEmpty());
             if (step % 25 == 0) {
                 assertSameAfterLoading(
                         compacted(random.nextInt(bed.partition.records().size() + 1), random));
             }
         }
-        for (int round = 0; round < 8; round++) {
+        // No member reports any more, so the remaining warm-ups must time out.
+        for (int round = 0; round < 80; round++) {
             members.forEach(this::heartbeat);
-            bed.loop.advance(1000);
+            bed.loop.advance(5000);
+            assertExclusive();
         }
+        assertThat(warmedUp).isTrue();
+        assertThat(members).allSatisfy(member -> {
+            assertThat(member.partitions(TaskCopy.Role.WARMUP)).isEmpty();
+            assertThat(member.partitions(TaskCopy.Role.ACTIVE)).hasSizeBetween(1, 2);
+        });
         assertThat(bed.describe().groupState()).isEqualTo("Stable");
         assertThat(members.stream().flatMap(member -> member.partitions(TaskCopy.Role.ACTIVE).stream()))
-                .containsExactlyInAnyOrder(0, 1, 2, 3);
+                .containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6, 7);
     }
 
     @Test
@@ -82,6 +104,13 @@ class StreamsHistoriesTest {
             case 6 -> bed.configure("streams.num.standby.replicas", random.nextInt(3));
             case 7, 8 -> member.commit(member.epoch, random.nextInt(StreamsBed.PARTITIONS), random.nextInt(100));
             case 9, 10, 11 -> bed.loop.advance(random.nextInt(1000));
+            case 12 -> member.offsets = Map.of(random.nextInt(TASKS), random.nextBoolean() ? END : 0);
+            case 13 -> {
+                if (member.instanceId != null && member.epoch > 0) {
+                    orRejoin(member, () -> member.send(member.request().memberEpoch(-2)));
+                    member.reset();
+                }
+            }
             default -> heartbeat(member);
         }
     }
@@ -134,9 +163,14 @@ class StreamsHistoriesTest {
         return kept;
     }
 
+    /** Leaves out the reported offsets, which no record holds. */
+    private static String stored(StreamsGroupDescribeResponse.Group group) {
+        return group.toString().replaceAll("taskOffsets=.*?taskEndOffsets", "");
+    }
+
     private void assertSameAfterLoading(List<MachineRecord> log) {
         StreamsBed loaded = bed.loading(log);
-        assertThat(loaded.describe()).isEqualTo(bed.describe());
+        assertThat(stored(loaded.describe())).isEqualTo(stored(bed.describe()));
         List<ListedGroup> listed = loaded.ask(GroupMachine::list);
         assertThat(listed).hasSize(1).isEqualTo(bed.ask(GroupMachine::list));
         for (int partition = 0; partition < StreamsBed.PARTITIONS; partition++) {

@@ -14,7 +14,9 @@ public record Status(Code code, String detail) {
         INCORRECTLY_PARTITIONED_TOPICS(2),
         MISSING_INTERNAL_TOPICS(3),
         SHUTDOWN_APPLICATION(4),
-        ASSIGNMENT_DELAYED(5);
+        ASSIGNMENT_DELAYED(5),
+        /** Clients of version 0 fail on this one. */
+        MISSING_CLIENT_TAGS(6);
 
         private final byte number;
 

@@ -87,6 +87,16 @@ public final class Topology {
         return subtopology == null ? List.of() : inputs(subtopology);
     }
 
+    /** Returns a subtopology's changelog topics; none for an unknown id. */
+    public List<String> changelogs(String subtopologyId) {
+        Subtopology subtopology = byId.get(subtopologyId);
+        return subtopology == null
+                ? List.of()
+                : subtopology.stateChangelogTopics().stream()
+                        .map(TopicInfo::name)
+                        .toList();
+    }
+
     static List<String> inputs(Subtopology subtopology) {
         return Stream.concat(
                         subtopology.sourceTopics().stream(),

@@ -1,0 +1,60 @@
+package io.flotilla.broker.group.streams;
+
+import io.flotilla.broker.group.streams.topology.Lag;
+import io.flotilla.broker.group.streams.topology.TaskId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/**
+ * How far the members of one group are behind their tasks' changelogs. It is not stored: clients repeat their reports to a new
+ * coordinator. Changed on the partition's loop; {@link #table} and {@link #report} work on any thread.
+ */
+final class TaskLags {
+    private static final long MEASURE_INTERVAL_MS = 2_000;
+
+    /** An older end would make a member seem closer than it is. It outlasts the longest default heartbeat interval. */
+    private static final long MAX_AGE_MS = 20_000;
+
+    private volatile PMap<String, OffsetReport> reports = HashTreePMap.empty();
+    private volatile Ends ends = Ends.NONE;
+    private CompletableFuture<?> measurement = CompletableFuture.completedFuture(null);
+
+    private record Ends(Map<TaskId, Long> sums, long askedMs) {
+        static final Ends NONE = new Ends(Map.of(), Long.MIN_VALUE);
+    }
+
+    OffsetReport report(String memberId) {
+        return reports.getOrDefault(memberId, OffsetReport.NONE);
+    }
+
+    void put(String memberId, OffsetReport report) {
+        reports = reports.plus(memberId, report);
+    }
+
+    void retain(Set<String> memberIds) {
+        List<String> gone = new ArrayList<>(reports.keySet());
+        gone.removeIf(memberIds::contains);
+        reports = reports.minusAll(gone);
+    }
+
+    /** Starts a measurement, unless one is under way or recent. */
+    void measure(long nowMs, Supplier<CompletableFuture<Map<TaskId, Long>>> ask) {
+        if (measurement.isDone() && ends.askedMs() <= nowMs - MEASURE_INTERVAL_MS) {
+            measurement = ask.get().thenAccept(sums -> ends = new Ends(sums, nowMs));
+        }
+    }
+
+    /** Returns the lags as they are known now. */
+    Lag.Table table(long nowMs, long acceptable) {
+        PMap<String, OffsetReport> known = reports;
+        Ends measured = ends;
+        Map<TaskId, Long> sums = measured.askedMs() > nowMs - MAX_AGE_MS ? measured.sums() : Map.of();
+        return (member, task) -> known.getOrDefault(member, OffsetReport.NONE).lag(task, sums.get(task), acceptable);
+    }
+}
