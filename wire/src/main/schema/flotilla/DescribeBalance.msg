@@ -34,3 +34,7 @@ response
     removing       []int32
     bytesDone      int64         # on the brokers that are being added
     bytesTotal     int64
+  unmetPreferences []Unmet tag 0 # partitions that no first choice of their leaders.preference leads, by cause; at most 100
+    cause          string        # a clause, such as "no broker has rack east"
+    count          int32
+    partitions     []string      # the first 1,000 of them, as topic-N; only of topics that the caller may describe

@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.component.ComponentProvider;
 import io.flotilla.broker.component.Components;
@@ -403,8 +404,14 @@ public final class Broker {
     }
 
     private CompletableFuture<Void> handOver(boolean controlled) {
+        MetadataImage image = parts.metadata().image();
         return controlled
-                ? new HandOver(parts.replicas().all(), loop, environment.clock()).run(deadline())
+                ? new HandOver(
+                                parts.replicas().all(),
+                                new Successors(image, parts.layers(image))::of,
+                                loop,
+                                environment.clock())
+                        .run(deadline())
                 : CompletableFuture.completedFuture(null);
     }
 

@@ -18,6 +18,7 @@ import io.flotilla.sim.workloads.FeatureWorkload;
 import io.flotilla.sim.workloads.FinalLogs;
 import io.flotilla.sim.workloads.FloodWorkload;
 import io.flotilla.sim.workloads.KeyedRecords;
+import io.flotilla.sim.workloads.LeaderRackWorkload;
 import io.flotilla.sim.workloads.PartitionReader.Reads;
 import io.flotilla.sim.workloads.ProducerWorkload;
 import io.flotilla.sim.workloads.TierWorkload;
@@ -88,6 +89,10 @@ final class Simulation {
     private final SimCluster cluster;
     private final History history;
     private final List<Workload> workloads = new ArrayList<>();
+
+    /** Workloads that can finish only while no disk hangs. */
+    private final List<Workload> placements = new ArrayList<>();
+
     private final AdminWorkload admin;
     private final DirectoryMoves moves;
     private final BalanceWorkload balance;
@@ -180,6 +185,7 @@ final class Simulation {
         addWorkloads();
         addOptionalWorkloads();
         workloads.forEach(Workload::start);
+        placements.forEach(Workload::start);
         balance.start();
         faults.start();
         world.runFor(options.seconds());
@@ -187,6 +193,7 @@ final class Simulation {
         faults.heal();
         moves.conclude();
         balance.conclude();
+        placements.forEach(Workload::conclude);
         if (faults.hangsInTheEnd()) {
             workWithoutADisk();
         }
@@ -307,6 +314,9 @@ final class Simulation {
             var sources = new StreamsWorkload.Sources(TOPICS.get(0), BystanderWorkload.TOPIC);
             workloads.add(new StreamsWorkload(this::newClient, options.brokers(), sources, oracle));
         }
+        if (mix.racks()) {
+            placements.add(new LeaderRackWorkload(newClient("racks"), cluster, ALL_TOPICS));
+        }
         if (mix.flood()) {
             workloads.add(new FloodWorkload(this::newClient, health, PARTITIONS));
         }
@@ -337,6 +347,10 @@ final class Simulation {
     }
 
     private String unfinishedByClients() {
+        return firstUnfinished(workloads);
+    }
+
+    private static String firstUnfinished(List<Workload> workloads) {
         return workloads.stream()
                 .map(Workload::unfinished)
                 .filter(Objects::nonNull)
@@ -346,6 +360,7 @@ final class Simulation {
 
     private String unfinishedByBrokers() {
         String move = moves.unfinished() != null ? moves.unfinished() : balance.unfinished();
+        move = move != null ? move : firstUnfinished(placements);
         return move != null ? move : cluster.unfinished(oracle);
     }
 

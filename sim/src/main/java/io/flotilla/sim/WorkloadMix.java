@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.workloads.FloodWorkload;
+import io.flotilla.sim.workloads.LeaderRackWorkload;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.workloads.groups.StreamsWorkload;
 import io.flotilla.sim.workloads.share.ShareWorkload;
@@ -16,20 +17,23 @@ import org.jspecify.annotations.NullMarked;
  * Which of the optional workloads a seed runs. One seed in four runs all features at once, because bugs hide where they meet.
  *
  * @param flood whether brokers have a small request budget, and a {@link FloodWorkload} tries to use it up
+ * @param racks whether brokers have racks, among which a {@link LeaderRackWorkload} chooses
  */
 @NullMarked
-record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean streams, boolean flood) {
+record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean streams, boolean flood, boolean racks) {
     /** The flooded topic has two replicas, so it has no majority left if one of them loses data. */
     private static final Set<Fault> LOSE_DATA =
             EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.BAD_SECTOR, Fault.DISK_FAILURE);
 
     static WorkloadMix draw(long seed, boolean cachesWrites, RandomGenerator random) {
         boolean flood = random.nextInt(6) == 0 && !cachesWrites;
+        boolean racks = seed % 3 == 0;
         if (random.nextInt(4) == 0) {
-            return new WorkloadMix(true, true, true, true, flood);
+            return new WorkloadMix(true, true, true, true, flood, racks);
         }
         boolean share = random.nextInt(4) == 0;
-        return new WorkloadMix(seed % 5 == 0, share, share && random.nextBoolean(), random.nextInt(4) == 0, flood);
+        return new WorkloadMix(
+                seed % 5 == 0, share, share && random.nextBoolean(), random.nextInt(4) == 0, flood, racks);
     }
 
     /** Returns the broker properties that these workloads need. */
@@ -41,6 +45,9 @@ record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean s
         }
         if (flood) {
             properties.putAll(FloodWorkload.PROPERTIES);
+        }
+        if (racks) {
+            properties.put("broker.rack", LeaderRackWorkload.RACK);
         }
         return properties;
     }

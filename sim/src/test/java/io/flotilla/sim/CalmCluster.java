@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Rules;
+import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.oracles.MetadataOracle;
 import io.flotilla.sim.oracles.Oracle;
 import io.flotilla.sim.world.SimBroker;
@@ -102,6 +103,7 @@ final class CalmCluster {
                 "controlled.shutdown.timeout.ms",
                 "60000"));
         properties.putAll(overrides);
+        SimCluster.numberRack(properties, id);
         SimBroker broker = new SimBroker(id, world, network, new Metrics(), 1, properties, variant);
         broker.setObjectStore(objectStore);
         return broker;

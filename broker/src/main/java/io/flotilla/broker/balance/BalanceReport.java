@@ -111,6 +111,7 @@ final class BalanceReport {
                         .mapToLong(DescribeBalanceResponse.Move::bytesTotal)
                         .sum())
                 .moves(moves.stream().limit(maxMoves).toList())
+                .unmetPreferences(new UnmetPreferences(situation, load).list(visible))
                 .build();
     }
 

@@ -1,10 +1,13 @@
 package io.flotilla.broker.balance;
 
 import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,10 +17,17 @@ import org.jspecify.annotations.NullMarked;
  * @param automatic whether replicas move without a request
  * @param imbalancePercent 100 if leaders do not return automatically
  * @param reserveBytes the free space that each log directory keeps
+ * @param leaders the preference of topics that have none of their own
  */
 @NullMarked
 public record BalanceSettings(
-        boolean automatic, int imbalancePercent, long checkMs, long rebuildDelayMs, int maxMoves, long reserveBytes) {
+        boolean automatic,
+        int imbalancePercent,
+        long checkMs,
+        long rebuildDelayMs,
+        int maxMoves,
+        long reserveBytes,
+        LeaderPreference leaders) {
     static final int NEVER = 100;
 
     public static BalanceSettings of(ConfigLayers layers, MetadataImage image) {
@@ -31,6 +41,22 @@ public record BalanceSettings(
                 layers.value(BalanceProperties.LEADER_IMBALANCE_CHECK_SECONDS) * 1_000L,
                 layers.value(BalanceProperties.REBUILD_DELAY_MS),
                 layers.value(BalanceProperties.REBALANCE_MOVES),
-                layers.value(StorageProperties.MIN_FREE_BYTES));
+                layers.value(StorageProperties.MIN_FREE_BYTES),
+                // An older metadata leader would undo it.
+                image.features().formatVersion() >= 4
+                        ? layers.value(BalanceProperties.LEADERS_PREFERENCE)
+                        : LeaderPreference.NONE);
+    }
+
+    LeaderPreference preferenceOf(TopicInfo topic) {
+        String own = topic.configs().get(TopicProperties.LEADERS_PREFERENCE.name());
+        return own == null ? leaders : LeaderPreference.parse(own);
+    }
+
+    /** Whether any topic may have a leader preference. */
+    boolean hasPreferences(MetadataImage image) {
+        return !leaders.isNone()
+                || image.topics().stream()
+                        .anyMatch(topic -> topic.configs().containsKey(TopicProperties.LEADERS_PREFERENCE.name()));
     }
 }

@@ -127,10 +127,11 @@ public final class Balancer {
         boolean balanceReplicas = requested || (enabled && observer.isSteady());
         int imbalancePercent = requested ? 0 : settings.imbalancePercent();
         Set<Integer> gone = enabled ? observer.gone() : Set.of();
-        // Returning leaders needs no sizes.
-        CompletableFuture<Usage> usage = urgent || balanceReplicas || !gone.isEmpty()
-                ? observer.usage(urgent ? BUSY_USAGE_AGE_MS : CHECKS_PER_SURVEY * settings.checkMs())
-                : CompletableFuture.completedFuture(Usage.NONE);
+        // Returning leaders needs no sizes, but the choice among leader racks must know the full brokers.
+        CompletableFuture<Usage> usage =
+                urgent || balanceReplicas || !gone.isEmpty() || settings.hasPreferences(observer.image())
+                        ? observer.usage(urgent ? BUSY_USAGE_AGE_MS : CHECKS_PER_SURVEY * settings.checkMs())
+                        : CompletableFuture.completedFuture(Usage.NONE);
         return observer.compute(usage, gone, situation -> plan(situation, balanceReplicas, imbalancePercent))
                 .thenComposeAsync(round -> carryOut(round, requested), loop)
                 .thenComposeAsync(nothing -> urgent || !gone.isEmpty() ? retire(log, gone) : DONE, loop);

@@ -3,6 +3,7 @@ package io.flotilla.broker.balance;
 import io.flotilla.broker.balance.plan.BrokerLoad;
 import io.flotilla.broker.balance.plan.ClusterLoad;
 import io.flotilla.broker.balance.plan.PartitionLoad;
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -44,8 +45,9 @@ record Situation(ClusterView view, MetadataImage image, BalanceSettings settings
         List<PartitionLoad> partitions = new ArrayList<>();
         Map<Integer, Long> targetBytes = new HashMap<>();
         for (TopicInfo topic : image.topics()) {
+            LeaderPreference preference = settings.preferenceOf(topic);
             for (int index = 0; index < topic.partitions(); index++) {
-                PartitionLoad partition = partition(topic, index, unpin);
+                PartitionLoad partition = partition(topic, index, unpin, preference);
                 partitions.add(partition);
                 partition.replicas().forEach(broker -> targetBytes.merge(broker, partition.bytes(), Long::sum));
             }
@@ -56,7 +58,7 @@ record Situation(ClusterView view, MetadataImage image, BalanceSettings settings
         return new ClusterLoad(brokers, partitions);
     }
 
-    private PartitionLoad partition(TopicInfo topic, int index, boolean unpin) {
+    private PartitionLoad partition(TopicInfo topic, int index, boolean unpin, LeaderPreference preference) {
         Assignment assignment = topic.assignments().get(index);
         PartitionView now = view.partition(topic, index);
         Usage.Partition measured = usage.of(topic.name(), index);
@@ -68,7 +70,8 @@ record Situation(ClusterView view, MetadataImage image, BalanceSettings settings
                 assignment.isPending(),
                 !unpin && image.balance().isPinned(topic.id(), index),
                 measured.bytes(),
-                (long) measured.bytesPerSecond());
+                (long) measured.bytesPerSecond(),
+                preference);
     }
 
     /** Counts the space as it will be with the target assignments, so that moves since the survey do not mislead the planner. */

@@ -187,7 +187,7 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request, MutationQuota quota) {
-        return new PartitionCreation(state, config, liveness).create(request, quota);
+        return new PartitionCreation(state, config, layers(), liveness).create(request, quota);
     }
 
     public Outcome<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {

@@ -144,6 +144,7 @@ final class ConfigChanges {
             added.requireReadable(state.features);
             if (!validateOnly) {
                 added.warnOfIgnored();
+                added.warnOfUnknownRacks(state.brokers.values());
             }
             addDifference(resource, before, after);
             return null;

@@ -111,11 +111,12 @@ public final class MirrorUpdates {
             return Outcome.read(Optional.empty());
         }
         try {
-            List<ClusterPartitionsRecord.Partition> added = new PartitionPlanner(state, config, liveness)
+            List<ClusterPartitionsRecord.Partition> added = new PartitionPlanner(state, config, layers, liveness)
                             .place(
                                     topic.targets(),
                                     count - topic.partitions(),
-                                    topic.targets().get(0).size())
+                                    topic.targets().get(0).size(),
+                                    topic.configs())
                             .stream()
                             .map(ClusterPartitionsRecord.Partition::new)
                             .toList();

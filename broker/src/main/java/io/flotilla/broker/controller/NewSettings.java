@@ -1,14 +1,20 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.IgnoredSettings;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,6 +40,8 @@ final class NewSettings {
             TopicProperties.MAX_DECOMPRESSED_BYTES.name(),
             TopicProperties.COPY_LAG_MS.name(),
             TopicProperties.COPY_LAG_BYTES.name(),
+            TopicProperties.LEADERS_PREFERENCE.name(),
+            BalanceProperties.LEADERS_PREFERENCE.name(),
             UploadProperties.COPY_LAG_MS.name(),
             UploadProperties.COPY_LAG_BYTES.name(),
             ShareProperties.DEAD_LETTER_PREFIX.name(),
@@ -69,6 +77,22 @@ final class NewSettings {
         });
     }
 
+    /** Logs a warning if a leader preference names racks without a broker. It is no error, since their brokers may join later. */
+    void warnOfUnknownRacks(Collection<BrokerInfo> brokers) {
+        String name = resource.type() == ConfigResource.TOPIC
+                ? TopicProperties.LEADERS_PREFERENCE.name()
+                : BalanceProperties.LEADERS_PREFERENCE.name();
+        String value = values.get(name);
+        if (value == null) {
+            return;
+        }
+        List<String> unknown = new ArrayList<>(LeaderPreference.parse(value).racks());
+        brokers.forEach(broker -> unknown.remove(broker.rack()));
+        if (!unknown.isEmpty()) {
+            LOG.warn("{}: {} names the racks {}, which no broker has as its broker.rack", subject(), name, unknown);
+        }
+    }
+
     /** Logs one warning that names the values without effect, if there are any. */
     void warnOfIgnored() {
         if (resource.type() == ConfigResource.GROUP || resource.type() == ConfigResource.CLIENT_METRICS) {
@@ -84,9 +108,13 @@ final class NewSettings {
                 ignored.add(name, "only the properties file sets it, at start");
             }
         }
-        String subject = topic
-                ? "Topic " + resource.name()
-                : resource.isAllBrokers() ? "All brokers" : "Broker " + resource.brokerId();
-        ignored.warning().ifPresent(warning -> LOG.warn("{}: {}", subject, warning));
+        ignored.warning().ifPresent(warning -> LOG.warn("{}: {}", subject(), warning));
+    }
+
+    private String subject() {
+        if (resource.type() == ConfigResource.TOPIC) {
+            return "Topic " + resource.name();
+        }
+        return resource.isAllBrokers() ? "All brokers" : "Broker " + resource.brokerId();
     }
 }

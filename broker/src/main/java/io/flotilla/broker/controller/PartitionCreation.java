@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.MetadataState;
@@ -25,9 +26,9 @@ final class PartitionCreation {
     private final PartitionPlanner planner;
     private final List<MachineRecord> records = new ArrayList<>();
 
-    PartitionCreation(MetadataState state, BrokerConfig config, Liveness liveness) {
+    PartitionCreation(MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness) {
         this.state = state;
-        this.planner = new PartitionPlanner(state, config, liveness);
+        this.planner = new PartitionPlanner(state, config, layers, liveness);
     }
 
     Outcome<CreatePartitionsResponse> create(CreatePartitionsRequest request, MutationQuota quota) {
@@ -96,7 +97,7 @@ final class PartitionCreation {
         int more = topic.count() - existing.partitions();
         if (topic.assignments() == null) {
             return planner.place(
-                    existing.targets(), more, existing.targets().get(0).size());
+                    existing.targets(), more, existing.targets().get(0).size(), existing.configs());
         }
         if (topic.assignments().size() != more) {
             throw new Refusal(

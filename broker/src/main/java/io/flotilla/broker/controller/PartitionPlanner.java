@@ -2,11 +2,14 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** Decides where the new partitions of one request go, and whether there may be so many. */
@@ -24,11 +27,13 @@ final class PartitionPlanner {
     private static final int MAX_CLUSTER_LIMIT = 1_000_000;
 
     private final MetadataState state;
+    private final ConfigLayers layers;
     private final int maxInCluster;
     private final Placement placement;
     private int planned;
 
-    PartitionPlanner(MetadataState state, BrokerConfig config, Liveness liveness) {
+    PartitionPlanner(MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness) {
+        this.layers = layers;
         this.state = state;
         this.maxInCluster = Objects.requireNonNullElseGet(
                 config.get(BrokerProperties.MAX_PARTITIONS), PartitionPlanner::maxForHeap);
@@ -55,8 +60,10 @@ final class PartitionPlanner {
      * Places further partitions of a topic.
      *
      * @param existing the partitions the topic has already
+     * @param configs what is set on the topic
      */
-    List<List<Integer>> place(List<List<Integer>> existing, int partitions, int replicationFactor) {
+    List<List<Integer>> place(
+            List<List<Integer>> existing, int partitions, int replicationFactor, Map<String, String> configs) {
         checkCount(existing.size(), partitions);
         if (replicationFactor < 1) {
             throw new Refusal(
@@ -75,7 +82,8 @@ final class PartitionPlanner {
                                             : ""));
         }
         planned += partitions;
-        return placement.place(existing, partitions, replicationFactor);
+        return placement.place(
+                existing, partitions, replicationFactor, TopicProperties.LEADERS_PREFERENCE.value(configs, layers));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ReplicaCounts;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Where the replicas of new partitions go. Greedy and deterministic, in this order of importance: living brokers; within a
- * partition, as many racks as possible; within a topic, preferred leaders and then replicas as even as possible; over
+ * partition, as many racks as possible, the topic's leader racks first; within a topic, preferred leaders and then replicas as even as possible; over
  * the cluster, the brokers that have least. One leader's followers vary, so that what it led is spread when it fails.
  *
  * <p>Made for one command: placing counts toward the load that later placements see. Brokers without a rack share one.
@@ -22,9 +23,11 @@ final class Placement {
     private final boolean[] dead;
     private final boolean[] avoidedAsLeader;
     private final int[] rack;
+    private final String[] rackNames;
     private final Map<Integer, Integer> indexOfId = new LinkedHashMap<>();
     private final int[] clusterLeaders;
     private final int[] clusterReplicas;
+    private final int[] topicRanks;
     private final int[] topicLeaders;
     private final int[] topicReplicas;
 
@@ -47,6 +50,7 @@ final class Placement {
         dead = new boolean[count];
         avoidedAsLeader = new boolean[count];
         rack = new int[count];
+        rackNames = new String[count];
         clusterLeaders = new int[count];
         clusterReplicas = new int[count];
         Map<String, Integer> racks = new LinkedHashMap<>();
@@ -55,10 +59,12 @@ final class Placement {
             ids[index] = broker.id();
             dead[index] = !alive.test(broker.id());
             rack[index] = racks.computeIfAbsent(broker.rack() == null ? "" : broker.rack(), name -> racks.size());
+            rackNames[index] = broker.rack();
             indexOfId.put(broker.id(), index);
             clusterLeaders[index] = counts.leaders(broker.id());
             clusterReplicas[index] = counts.replicas(broker.id());
         }
+        topicRanks = new int[count];
         topicLeaders = new int[count];
         topicReplicas = new int[count];
         topicFollowers = new int[count][count];
@@ -87,7 +93,9 @@ final class Placement {
      * @param replicationFactor from 1 to {@link #brokers()}
      * @return for each new partition its replicas, the preferred leader first
      */
-    List<List<Integer>> place(List<List<Integer>> existing, int partitions, int replicationFactor) {
+    List<List<Integer>> place(
+            List<List<Integer>> existing, int partitions, int replicationFactor, LeaderPreference preference) {
+        Arrays.setAll(topicRanks, broker -> preference.rank(rackNames[broker]));
         Arrays.fill(topicLeaders, 0);
         Arrays.fill(topicReplicas, 0);
         for (int[] followers : topicFollowers) {
@@ -143,6 +151,7 @@ final class Placement {
     private int compareAsLeader(int a, int b) {
         int order = Boolean.compare(dead[a], dead[b]);
         order = order != 0 ? order : Boolean.compare(avoidedAsLeader[a], avoidedAsLeader[b]);
+        order = order != 0 ? order : Integer.compare(topicRanks[a], topicRanks[b]);
         order = order != 0 ? order : topicLeaders[a] - topicLeaders[b];
         order = order != 0 ? order : topicReplicas[a] - topicReplicas[b];
         order = order != 0 ? order : clusterLeaders[a] - clusterLeaders[b];
@@ -165,6 +174,8 @@ final class Placement {
     private int compareAsFollower(int a, int b) {
         int order = Boolean.compare(dead[a], dead[b]);
         order = order != 0 ? order : rackReplicas[rack[a]] - rackReplicas[rack[b]];
+        // One replica in each leader rack is enough to fall back on.
+        order = order != 0 || rackReplicas[rack[a]] > 0 ? order : Integer.compare(topicRanks[a], topicRanks[b]);
         order = order != 0 ? order : topicReplicas[a] - topicReplicas[b];
         order = order != 0 ? order : topicLeaders[b] - topicLeaders[a];
         order = order != 0 ? order : topicFollowers[leader][a] - topicFollowers[leader][b];

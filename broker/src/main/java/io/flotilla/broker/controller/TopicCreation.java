@@ -62,7 +62,7 @@ final class TopicCreation {
         this.layers = layers;
         this.random = random;
         this.evenFactors = EvenFactorPolicy.of(config);
-        this.planner = new PartitionPlanner(state, config, liveness);
+        this.planner = new PartitionPlanner(state, config, layers, liveness);
     }
 
     Outcome<CreateTopicsResponse> create(CreateTopicsRequest request, MutationQuota quota) {
@@ -109,7 +109,7 @@ final class TopicCreation {
             NewSettings settings =
                     new NewSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), Map.of(), configs);
             settings.requireReadable(state.features);
-            List<List<Integer>> replicas = topic.assignments().isEmpty() ? placed(topic) : assigned(topic);
+            List<List<Integer>> replicas = topic.assignments().isEmpty() ? placed(topic, configs) : assigned(topic);
             // Otherwise a consumer that asks for the topic too early could create one that the registry cannot use.
             if (SchemasTopic.isReserved(topic.name(), state.featureSupport.values())
                     && (replicas.size() != 1 || !SchemasTopic.isCompacted(configs))) {
@@ -125,6 +125,7 @@ final class TopicCreation {
             records.addAll(Pins.pin(state, id, 0, topic.assignments().size()));
             if (!validateOnly) {
                 settings.warnOfIgnored();
+                settings.warnOfUnknownRacks(state.brokers.values());
                 EvenFactorPolicy.warnOfTwo(
                         "Topic " + topic.name(), replicas.get(0).size());
             }
@@ -181,7 +182,7 @@ final class TopicCreation {
         return configs;
     }
 
-    private List<List<Integer>> placed(CreateTopicsRequest.Topic topic) {
+    private List<List<Integer>> placed(CreateTopicsRequest.Topic topic, Map<String, String> configs) {
         int partitions = topic.numPartitions() == DEFAULT ? defaults.partitions(topic.name()) : topic.numPartitions();
         int factor = topic.replicationFactor() == DEFAULT
                 ? defaults.replicationFactor(topic.name())
@@ -189,7 +190,8 @@ final class TopicCreation {
         return planner.place(
                 List.of(),
                 partitions,
-                evenFactors.factor(factor, TopicNames.isInternal(topic.name()), planner.brokers()));
+                evenFactors.factor(factor, TopicNames.isInternal(topic.name()), planner.brokers()),
+                configs);
     }
 
     private List<List<Integer>> assigned(CreateTopicsRequest.Topic topic) {

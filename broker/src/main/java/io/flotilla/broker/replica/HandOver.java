@@ -2,22 +2,34 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Hands over what a broker leads before it stops, and gives the others a moment to take it. */
 public final class HandOver {
     private static final long LOOK_MS = 20;
 
     private final Collection<Replica> replicas;
+    private final Function<PartitionId, List<Set<Integer>>> successors;
     private final EventLoop loop;
     private final Clock clock;
 
-    /** @param replicas those on this broker */
-    public HandOver(Collection<Replica> replicas, EventLoop loop, Clock clock) {
+    /**
+     * @param replicas those on this broker
+     * @param successors the brokers to try before any other, the best first; called on the replicas' loops
+     */
+    public HandOver(
+            Collection<Replica> replicas,
+            Function<PartitionId, List<Set<Integer>>> successors,
+            EventLoop loop,
+            Clock clock) {
+        this.successors = successors;
         this.replicas = replicas;
         this.loop = loop;
         this.clock = clock;
@@ -34,12 +46,23 @@ public final class HandOver {
     private CompletableFuture<List<Replica>> begin() {
         List<CompletableFuture<Replica>> asked = new ArrayList<>();
         for (Replica replica : replicas) {
-            asked.add(CompletableFuture.supplyAsync(() -> replica.group().handOver() ? replica : null, replica.loop()));
+            asked.add(CompletableFuture.supplyAsync(() -> handOver(replica) ? replica : null, replica.loop()));
         }
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(all -> asked.stream()
                 .map(CompletableFuture::join)
                 .filter(Objects::nonNull)
                 .toList());
+    }
+
+    private boolean handOver(Replica replica) {
+        if (replica.isLeading()) {
+            for (Set<Integer> brokers : successors.apply(replica.id())) {
+                if (replica.group().handOver(brokers::contains)) {
+                    return true;
+                }
+            }
+        }
+        return replica.group().handOver();
     }
 
     private void watch(List<Replica> going, long deadlineNanos, CompletableFuture<Void> done) {

@@ -2,6 +2,7 @@ package io.flotilla.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ReplicaCounts;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ class PlacementTest {
     void leadersOfOneTopicAreEvenWhateverTheRacks() {
         forRandomClusters((random, brokers) -> {
             int factor = 1 + random.nextInt(brokers.size());
-            List<List<Integer>> placed = fresh(brokers).place(List.of(), 1 + random.nextInt(60), factor);
+            List<List<Integer>> placed =
+                    fresh(brokers).place(List.of(), 1 + random.nextInt(60), factor, LeaderPreference.NONE);
             assertThat(spread(brokers, leadersOf(placed))).isLessThanOrEqualTo(1);
         });
     }
@@ -31,7 +33,7 @@ class PlacementTest {
     void everyPartitionHasDistinctReplicas() {
         forRandomClusters((random, brokers) -> {
             int factor = 1 + random.nextInt(brokers.size());
-            for (List<Integer> replicas : fresh(brokers).place(List.of(), 30, factor)) {
+            for (List<Integer> replicas : fresh(brokers).place(List.of(), 30, factor, LeaderPreference.NONE)) {
                 assertThat(replicas).hasSize(factor).doesNotHaveDuplicates();
             }
         });
@@ -43,7 +45,8 @@ class PlacementTest {
             List<BrokerInfo> brokers = brokers(count, count);
             for (int factor = 1; factor <= count; factor++) {
                 for (int partitions = 1; partitions <= 3 * count; partitions++) {
-                    List<List<Integer>> placed = fresh(sameRack(brokers)).place(List.of(), partitions, factor);
+                    List<List<Integer>> placed =
+                            fresh(sameRack(brokers)).place(List.of(), partitions, factor, LeaderPreference.NONE);
                     assertThat(spread(brokers, placed))
                             .as("%d brokers, factor %d, %d partitions", count, factor, partitions)
                             .isLessThanOrEqualTo(1);
@@ -59,7 +62,7 @@ class PlacementTest {
             Map<Integer, String> rackOf = new TreeMap<>();
             brokers.forEach(broker -> rackOf.put(broker.id(), broker.rack()));
             int racks = new HashSet<>(rackOf.values()).size();
-            for (List<Integer> replicas : fresh(brokers).place(List.of(), 30, factor)) {
+            for (List<Integer> replicas : fresh(brokers).place(List.of(), 30, factor, LeaderPreference.NONE)) {
                 Set<String> reached =
                         new HashSet<>(replicas.stream().map(rackOf::get).toList());
                 assertThat(reached).hasSize(Math.min(racks, factor));
@@ -74,7 +77,8 @@ class PlacementTest {
                 List<BrokerInfo> brokers = brokers(racks * perRack, racks);
                 for (int factor = 1; factor <= racks; factor++) {
                     for (int partitions = 1; partitions <= 3 * brokers.size(); partitions++) {
-                        List<List<Integer>> placed = fresh(brokers).place(List.of(), partitions, factor);
+                        List<List<Integer>> placed =
+                                fresh(brokers).place(List.of(), partitions, factor, LeaderPreference.NONE);
                         assertThat(spread(brokers, placed))
                                 .as("%d racks of %d, factor %d, %d partitions", racks, perRack, factor, partitions)
                                 .isLessThanOrEqualTo(2);
@@ -90,7 +94,7 @@ class PlacementTest {
         Placement placement = fresh(brokers);
         List<List<Integer>> placed = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            placed.addAll(placement.place(List.of(), 1, 3));
+            placed.addAll(placement.place(List.of(), 1, 3, LeaderPreference.NONE));
         }
         assertThat(spread(brokers, leadersOf(placed))).isLessThanOrEqualTo(1);
         assertThat(spread(brokers, placed)).isLessThanOrEqualTo(1);
@@ -102,7 +106,8 @@ class PlacementTest {
         ReplicaCounts counts = new ReplicaCounts();
         List<List<Integer>> all = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            List<List<Integer>> placed = new Placement(brokers, ALL_ALIVE, counts).place(List.of(), 1, 2);
+            List<List<Integer>> placed =
+                    new Placement(brokers, ALL_ALIVE, counts).place(List.of(), 1, 2, LeaderPreference.NONE);
             counts.add(placed);
             all.addAll(placed);
         }
@@ -113,7 +118,7 @@ class PlacementTest {
     @Test
     void whatOneBrokerLeadIsSpreadOverAllOthersWhenItFails() {
         List<BrokerInfo> brokers = brokers(5, 1);
-        List<List<Integer>> placed = fresh(brokers).place(List.of(), 100, 3);
+        List<List<Integer>> placed = fresh(brokers).place(List.of(), 100, 3, LeaderPreference.NONE);
         for (BrokerInfo failed : brokers) {
             List<List<Integer>> successors = placed.stream()
                     .filter(replicas -> replicas.get(0) == failed.id())
@@ -130,7 +135,7 @@ class PlacementTest {
         List<BrokerInfo> brokers = brokers(4, 1);
         List<List<Integer>> lopsided = List.of(List.of(0, 1), List.of(0, 1), List.of(0, 1));
         List<List<Integer>> all = new ArrayList<>(lopsided);
-        all.addAll(fresh(brokers).place(lopsided, 9, 2));
+        all.addAll(fresh(brokers).place(lopsided, 9, 2, LeaderPreference.NONE));
         assertThat(spread(brokers, leadersOf(all))).isZero();
         assertThat(spread(brokers, all)).isZero();
     }
@@ -139,9 +144,9 @@ class PlacementTest {
     void deadBrokersAreUsedOnlyWhenNeededAndNeverLead() {
         List<BrokerInfo> brokers = brokers(5, 1);
         Placement twoDead = new Placement(brokers, id -> id > 1, new ReplicaCounts());
-        assertThat(twoDead.place(List.of(), 20, 3))
+        assertThat(twoDead.place(List.of(), 20, 3, LeaderPreference.NONE))
                 .allSatisfy(replicas -> assertThat(replicas).containsExactlyInAnyOrder(2, 3, 4));
-        assertThat(twoDead.place(List.of(), 20, 4)).allSatisfy(replicas -> {
+        assertThat(twoDead.place(List.of(), 20, 4, LeaderPreference.NONE)).allSatisfy(replicas -> {
             assertThat(replicas.subList(0, 3)).containsExactlyInAnyOrder(2, 3, 4);
             assertThat(replicas.get(3)).isIn(0, 1);
         });
@@ -150,8 +155,8 @@ class PlacementTest {
     @Test
     void theSameInputGivesTheSamePlacement() {
         List<BrokerInfo> brokers = brokers(7, 3);
-        assertThat(fresh(brokers).place(List.of(), 50, 3))
-                .isEqualTo(fresh(brokers).place(List.of(), 50, 3));
+        assertThat(fresh(brokers).place(List.of(), 50, 3, LeaderPreference.NONE))
+                .isEqualTo(fresh(brokers).place(List.of(), 50, 3, LeaderPreference.NONE));
     }
 
     private interface Check {

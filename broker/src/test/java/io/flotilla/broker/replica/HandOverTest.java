@@ -2,6 +2,7 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,7 +15,8 @@ class HandOverTest {
     final TestCluster cluster = new TestCluster();
 
     private CompletableFuture<Void> handOver(int broker) {
-        HandOver handOver = new HandOver(cluster.broker(broker).replicas().all(), cluster.loop, cluster.loop);
+        HandOver handOver = new HandOver(
+                cluster.broker(broker).replicas().all(), partition -> List.of(), cluster.loop, cluster.loop);
         CompletableFuture<Void> done = handOver.run(cluster.loop.nanoTime() + DEADLINE_MS * 1_000_000);
         cluster.loop.run();
         return done;

@@ -59,6 +59,7 @@ public final class Balancing {
      * @param automatic whether the balancer moves replicas without being asked
      * @param rebalancing whether a requested rebalance is still running
      * @param moves the first thousand of {@code moveCount}
+     * @param unmetPreferences the partitions that are not led where their topic asks, by cause
      */
     public record Status(
             int metadataLeader,
@@ -68,7 +69,8 @@ public final class Balancing {
             int moveCount,
             long moveBytesDone,
             long moveBytesTotal,
-            List<DescribeBalanceResponse.Move> moves) {
+            List<DescribeBalanceResponse.Move> moves,
+            List<DescribeBalanceResponse.Unmet> unmetPreferences) {
         /** The broker with this id, unless it never registered or its decommission has ended. */
         public Optional<Broker> broker(int id) {
             return brokers.stream().filter(broker -> broker.id() == id).findFirst();
@@ -97,7 +99,8 @@ public final class Balancing {
                 response.moveCount(),
                 response.moveBytesDone(),
                 response.moveBytesTotal(),
-                response.moves());
+                response.moves(),
+                response.unmetPreferences());
     }
 
     private static Broker broker(DescribeBalanceResponse.Broker broker) {

@@ -12,7 +12,7 @@ import java.util.List;
 public record Finding(Kind kind, String message, List<String> partitions, String advice) {
     /** How much a finding matters, in rising order. */
     public enum Severity {
-        /** Planned work is in progress. */
+        /** Planned work is in progress, or a preference is not met. */
         INFO,
         /** Clients are served, with less margin than planned. */
         WARNING,
@@ -54,6 +54,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
+        LEADER_PREFERENCE_UNMET(Severity.INFO, "Other racks lead meanwhile; see docs/operate/balancing.md."),
         MOVING(Severity.INFO, "");
 
         private static final String EXPLAIN = "`flotilla partition explain TOPIC-N` says why.";

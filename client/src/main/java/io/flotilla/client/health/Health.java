@@ -25,6 +25,7 @@ public record Health(List<Finding> findings) {
             PartitionChecks::transactions,
             PartitionChecks::queues,
             PartitionChecks::moves,
+            PartitionChecks::leaderPreferences,
             MirrorChecks::links);
 
     /** The worst finding, in a word. */

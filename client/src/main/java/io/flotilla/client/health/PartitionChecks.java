@@ -101,6 +101,17 @@ final class PartitionChecks {
                         partition -> !partition.current().equals(partition.target())));
     }
 
+    /** One finding for each cause. */
+    static Stream<Finding> leaderPreferences(ClusterState cluster) {
+        return cluster.balance().stream()
+                .flatMap(status -> status.unmetPreferences().stream())
+                .map(unmet -> new Finding(
+                        Kind.LEADER_PREFERENCE_UNMET,
+                        "leaders.preference is not met, because %s: %s"
+                                .formatted(unmet.cause(), Amounts.count(unmet.count(), "partition")),
+                        unmet.partitions()));
+    }
+
     /** Returns one finding, or none if no partition is concerned. */
     static Stream<Finding> about(Kind kind, String what, List<String> partitions) {
         return partitions.isEmpty()

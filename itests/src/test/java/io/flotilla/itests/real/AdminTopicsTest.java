@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
@@ -23,6 +25,7 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -69,6 +73,34 @@ final class AdminTopicsTest {
                             Clients.get(admin.deleteTopics(List.of("life")).all()))
                     .isInstanceOf(UnknownTopicOrPartitionException.class);
         }
+    }
+
+    @Test
+    @Tag("full")
+    void leadersFollowTheTopicsRackAndHealthNamesAnUnknownOne(Clients clients) throws Exception {
+        String topic = "near";
+        clients.createTopic(topic, 3, Map.of("leaders.preference", "racks:rack2"));
+        try (Admin admin = clients.admin()) {
+            awaitLeadersIn(admin, topic, "rack2");
+            clients.produce(new TopicPartition(topic, 0), "before");
+
+            AlterConfigOp change = new AlterConfigOp(
+                    new ConfigEntry("leaders.preference", "ordered_racks:east,rack3"), AlterConfigOp.OpType.SET);
+            Clients.get(admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
+                    .all());
+            awaitLeadersIn(admin, topic, "rack3");
+            assertThat(Clients.values(clients.consume(topic, 1))).containsExactly("before");
+            assertThat(new Cli(clients).run("cluster health").output())
+                    .contains("leaders.preference is not met, because no broker is in rack east: 3 partitions");
+            Clients.get(admin.deleteTopics(List.of(topic)).all());
+        }
+    }
+
+    private static void awaitLeadersIn(Admin admin, String topic, String rack) throws Exception {
+        Await.until(rack + " leads", () -> describe(admin, topic).partitions().stream()
+                .allMatch(partition -> partition.leader() != null
+                        && rack.equals(partition.leader().rack())));
     }
 
     @Test

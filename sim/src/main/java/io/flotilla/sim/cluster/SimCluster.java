@@ -53,7 +53,7 @@ public final class SimCluster {
     private boolean observed = true;
     private Consumer<SimBroker> observer = broker -> {};
 
-    /** Gives all brokers the properties in {@code overrides}. */
+    /** Gives all brokers the properties in {@code overrides}; see also {@link #numberRack}. */
     public SimCluster(
             int size,
             int loops,
@@ -94,6 +94,7 @@ public final class SimCluster {
         for (int id = 1; id <= size; id++) {
             Map<String, String> properties = properties(id, size, prompt, leaseMs, redoBytes, twoDirectories);
             properties.putAll(overrides);
+            numberRack(properties, id);
             SimBroker broker = new SimBroker(subnet, id, world, network, metrics, loops, properties, variant);
             // Half of the disks are quick; the slowest of the others take some ten milliseconds for a sync.
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
@@ -348,5 +349,10 @@ public final class SimCluster {
             }
         }
         return null;
+    }
+
+    /** If the properties have a {@code broker.rack}, appends 1, 2 or 3 to it, so that brokers take turns in three racks. */
+    public static void numberRack(Map<String, String> properties, int broker) {
+        properties.computeIfPresent("broker.rack", (name, prefix) -> prefix + (1 + (broker - 1) % 3));
     }
 }

@@ -6,10 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Requests that set values of a topic or a group. */
+/** Requests that set values of a topic, a group or all brokers. */
 @NullMarked
 public final class ConfigRequests {
     private static final byte TOPIC = 2;
+    private static final byte BROKER = 4;
     private static final byte GROUP = 32;
 
     private ConfigRequests() {}
@@ -20,6 +21,10 @@ public final class ConfigRequests {
 
     public static IncrementalAlterConfigsRequest group(String name, Map<String, String> values) {
         return setting(GROUP, name, values);
+    }
+
+    public static IncrementalAlterConfigsRequest allBrokers(Map<String, String> values) {
+        return setting(BROKER, "", values);
     }
 
     private static IncrementalAlterConfigsRequest setting(byte type, String name, Map<String, String> values) {

@@ -21,8 +21,13 @@ public record BrokerLoad(int id, String rack, BrokerState state, boolean gone, l
         return state == BrokerState.ACTIVE && !gone && totalBytes > 0;
     }
 
+    /** Whether its disks are known to be short of space. */
+    public boolean isFull() {
+        return totalBytes > 0 && spareBytes < 0;
+    }
+
     /** Whether it may take over a leadership, as far as is known. */
-    boolean mayLead() {
+    public boolean mayLead() {
         return state == BrokerState.ACTIVE && !gone;
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.broker.balance.plan;
 
 import io.flotilla.broker.balance.plan.Plan.Move;
 import io.flotilla.broker.balance.plan.Plan.Reason;
+import io.flotilla.broker.config.properties.LeaderPreference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -62,10 +63,22 @@ final class Layout {
         final short[] replicas;
         final short[] leaders;
 
-        private Topic(int first, int brokers) {
+        /** By broker, its {@link LeaderPreference#rank}; empty if the topic has no preference. */
+        final int[] ranks;
+
+        private Topic(int first, int brokers, int[] ranks) {
+            this.ranks = ranks;
             this.first = first;
             this.replicas = new short[brokers];
             this.leaders = new short[brokers];
+        }
+
+        boolean hasPreference() {
+            return ranks.length > 0;
+        }
+
+        int rank(int broker) {
+            return hasPreference() ? ranks[broker] : LeaderPreference.UNLISTED;
         }
     }
 
@@ -98,7 +111,7 @@ final class Layout {
         PartitionLoad load = partition(partition);
         if (partition == 0
                 || !partition(partition - 1).id().topicId().equals(load.id().topicId())) {
-            topics.add(new Topic(partition, nodes.length));
+            topics.add(new Topic(partition, nodes.length, ranks(load.preference())));
         }
         Topic topic = topics.get(topics.size() - 1);
         topic.end = partition + 1;
@@ -110,6 +123,14 @@ final class Layout {
             host(partition, broker);
         }
         countLeader(partition, 1);
+    }
+
+    private int[] ranks(LeaderPreference preference) {
+        return preference.isNone()
+                ? new int[0]
+                : cluster.brokers().stream()
+                        .mapToInt(broker -> preference.rank(broker.rack()))
+                        .toArray();
     }
 
     BrokerLoad broker(int broker) {
@@ -192,6 +213,11 @@ final class Layout {
         return 1 - (double) (nodes[broker].spareBytes - moreBytes) / nodes[broker].totalBytes;
     }
 
+    /** Whether a broker stays above its reserve with the moves so far, as far as is known. */
+    boolean hasSpace(int broker) {
+        return nodes[broker].totalBytes == 0 || nodes[broker].spareBytes >= 0;
+    }
+
     boolean holds(int broker, int partition) {
         return (brokerBits[partition] & (1L << broker)) != 0 && position(parts[partition].replicas, broker) != NONE;
     }
@@ -208,6 +234,11 @@ final class Layout {
     /** Whether moving a replica leaves the partition spread over racks at least as well. */
     boolean keepsRacks(int partition, int from, int to) {
         return rackmates(partition, to, from) <= rackmates(partition, from, from);
+    }
+
+    /** Whether a replica may move without leaving one of its topic's leader racks empty for a worse one. */
+    boolean keepsLeaderRack(int partition, int from, int to) {
+        return topic(partition).rank(to) <= topic(partition).rank(from) || rackmates(partition, from, from) > 0;
     }
 
     /** Whether the plan has room for another move. */

@@ -52,6 +52,13 @@ final class LeaderGoals {
         return layout.holds(to, partition)
                 && layout.preferred(partition) == from
                 && layout.isSettled(partition)
-                && layout.usage(to, 0) <= 1;
+                && layout.usage(to, 0) <= 1
+                && keepsPreference(partition, from, to);
+    }
+
+    /** Undoes no step of {@link LeaderRackGoal}. */
+    private boolean keepsPreference(int partition, int from, int to) {
+        Layout.Topic topic = layout.topic(partition);
+        return !topic.hasPreference() || (topic.rank(to) == topic.rank(from) && topicGap(partition, from, to) > 0);
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.balance.plan;
 
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.model.PartitionId;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
  * @param pinned whether a user chose its replicas
  * @param bytes size of one replica
  * @param bytesPerSecond what producers append, averaged over minutes
+ * @param preference the same for all partitions of a topic
  */
 public record PartitionLoad(
         PartitionId id,
@@ -21,7 +23,8 @@ public record PartitionLoad(
         boolean moving,
         boolean pinned,
         long bytes,
-        long bytesPerSecond) {
+        long bytesPerSecond,
+        LeaderPreference preference) {
     public boolean hasLeader() {
         return leader >= 0;
     }

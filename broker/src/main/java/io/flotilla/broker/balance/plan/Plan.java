@@ -18,6 +18,7 @@ public record Plan(List<Move> moves, List<Transfer> transfers) {
         FREE_SPACE("free space"),
         REPLICA_COUNT("replica count"),
         BYTES("bytes"),
+        LEADER_RACK("leader rack"),
         LEADER_COUNT("leader count"),
         LEADER_TRAFFIC("leader traffic"),
         TOPIC_SPREAD("topic spread"),

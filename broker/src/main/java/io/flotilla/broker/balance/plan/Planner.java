@@ -15,6 +15,7 @@ public final class Planner {
 
     /**
      * What to plan. Replicas always leave brokers that are gone or being decommissioned, and leaders those that are not active.
+     * Preferred leaders always follow their topic's racks.
      *
      * @param balanceReplicas whether to pursue the other goals for replicas and preferred leaders
      * @param maxMoves planning stops at this many moves, or one more to complete a swap
@@ -29,6 +30,7 @@ public final class Planner {
         Repairs repairs = new Repairs(layout);
         ReplicaGoals replicas = new ReplicaGoals(layout);
         LeaderGoals leaders = new LeaderGoals(layout);
+        LeaderRackGoal leaderRacks = new LeaderRackGoal(layout);
         long steps = -1;
         for (int pass = 0; pass < MAX_PASSES && layout.steps() > steps; pass++) {
             steps = layout.steps();
@@ -38,6 +40,9 @@ public final class Planner {
                 repairs.freeSpace();
                 replicas.evenCounts();
                 replicas.evenBytes();
+            }
+            leaderRacks.follow();
+            if (scope.balanceReplicas()) {
                 leaders.evenCounts();
                 leaders.evenTraffic();
                 replicas.spreadTopics();

@@ -127,6 +127,10 @@ final class Repairs {
                 ? order
                 : Boolean.compare(
                         layout.usage(a, size) > Layout.COMFORTABLE, layout.usage(b, size) > Layout.COMFORTABLE);
+        order = order != 0
+                ? order
+                : Boolean.compare(
+                        layout.keepsLeaderRack(partition, from, b), layout.keepsLeaderRack(partition, from, a));
         order = order != 0 ? order : layout.count(a) - layout.count(b);
         order = order != 0 ? order : ofTopic[a] - ofTopic[b];
         return order != 0 ? order : Long.compare(layout.bytes(a), layout.bytes(b));

@@ -115,7 +115,10 @@ final class ReplicaGoals {
     }
 
     private boolean mayMove(int partition, int from, int to) {
-        if (layout.holds(to, partition) || !layout.isSettled(partition) || !layout.keepsRacks(partition, from, to)) {
+        if (layout.holds(to, partition)
+                || !layout.isSettled(partition)
+                || !layout.keepsRacks(partition, from, to)
+                || !layout.keepsLeaderRack(partition, from, to)) {
             return false;
         }
         double usage = layout.usage(to, layout.size(partition));

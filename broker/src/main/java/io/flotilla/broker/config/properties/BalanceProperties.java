@@ -29,6 +29,11 @@ public final class BalanceProperties {
             .byDefault("20")
             .doc("Leaderships moved at the same time, in the whole cluster. Kafka moves all at once.");
 
+    public static final Property<LeaderPreference> LEADERS_PREFERENCE = LeaderPreference.property(
+                    "default.leaders.preference")
+            .changeable()
+            .doc("The default of a topic's `leaders.preference`, also for internal topics.");
+
     public static final Property<Boolean> AUTO_REPLICA_REBALANCE = Property.bool("auto.replica.rebalance.enable")
             .changeable()
             .doc(

@@ -399,6 +399,7 @@ public final class BrokerProperties {
                             BalanceProperties.LEADER_IMBALANCE_CHECK_SECONDS,
                             BalanceProperties.LEADER_IMBALANCE_PERCENTAGE,
                             BalanceProperties.LEADER_CONCURRENT_TRANSFERS,
+                            BalanceProperties.LEADERS_PREFERENCE,
                             BalanceProperties.AUTO_REPLICA_REBALANCE,
                             BalanceProperties.REBUILD_DELAY_MS,
                             BalanceProperties.REBALANCE_MOVES,

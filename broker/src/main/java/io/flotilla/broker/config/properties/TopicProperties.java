@@ -288,6 +288,12 @@ public final class TopicProperties {
 
     // Reassignment
 
+    public static final TopicProperty<LeaderPreference> LEADERS_PREFERENCE = effective(
+            LeaderPreference.property("leaders.preference")
+                    .doc(
+                            "The racks that should lead the topic's partitions; see [leader racks](../operate/balancing.md#leaders-where-the-clients-are)."),
+            as(BalanceProperties.LEADERS_PREFERENCE));
+
     public static final TopicProperty<String> LEADER_THROTTLED_REPLICAS = accepted(throttledReplicas(
                     "leader.replication.throttled.replicas")
             .byDefault("")
@@ -396,6 +402,7 @@ public final class TopicProperties {
             FLUSH_MESSAGES,
             FLUSH_MS,
             UNCLEAN_LEADER_ELECTION,
+            LEADERS_PREFERENCE,
             LEADER_THROTTLED_REPLICAS,
             FOLLOWER_THROTTLED_REPLICAS,
             REMOTE_STORAGE,

@@ -90,6 +90,7 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
         return property != null
                 && property.inEffect()
                 && !name.equals(DeletionProtection.NAME)
+                && !name.equals(TopicProperties.LEADERS_PREFERENCE.name())
                 && !TIERING.contains(name)
                 && !DURABILITY.contains(name)
                 && !VALIDATION.contains(name)
@@ -104,6 +105,9 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
         } else if (TIERING.contains(name)) {
             ignored.add(new Skipped(
                     name, value, "each cluster has its own tiered storage", "set it on the mirror if you want it"));
+        } else if (name.equals(TopicProperties.LEADERS_PREFERENCE.name())) {
+            ignored.add(
+                    new Skipped(name, value, "each cluster has its own racks", "set it on the mirror if you want it"));
         } else if (DURABILITY.contains(name)) {
             ignored.add(new Skipped(
                     name,

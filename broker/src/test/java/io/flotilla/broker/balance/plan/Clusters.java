@@ -1,5 +1,6 @@
 package io.flotilla.broker.balance.plan;
 
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.message.BrokerState;
 import java.util.ArrayList;
@@ -15,6 +16,9 @@ final class Clusters {
     static final long GIB = 1L << 30;
     static final long DISK = 100_000 * GIB;
     static final Planner.Scope EVERYTHING = new Planner.Scope(true, Integer.MAX_VALUE, 0);
+
+    private static final List<String> PREFERENCES =
+            List.of("none", "racks:rack0,rack1", "ordered_racks:rack2,rack0", "racks:rack1");
 
     private Clusters() {}
 
@@ -42,7 +46,21 @@ final class Clusters {
                 false,
                 pinned,
                 bytes,
-                rate);
+                rate,
+                LeaderPreference.NONE);
+    }
+
+    static PartitionLoad preferring(PartitionLoad p, String preference) {
+        return new PartitionLoad(
+                p.id(),
+                p.replicas(),
+                p.leader(),
+                p.inSync(),
+                p.moving(),
+                p.pinned(),
+                p.bytes(),
+                p.bytesPerSecond(),
+                LeaderPreference.parse(preference));
     }
 
     /** One topic with three replicas, in turn on the first {@code brokers} brokers. */
@@ -69,6 +87,7 @@ final class Clusters {
         }
         List<PartitionLoad> partitions = new ArrayList<>();
         for (int topic = random.nextInt(1, 8); topic > 0; topic--) {
+            String preference = PREFERENCES.get(seed % 2 == 0 ? 0 : topic % PREFERENCES.size());
             int factor = random.nextInt(1, 4);
             int used = random.nextInt(3, count + 1);
             long maxBytes = (random.nextBoolean() ? GIB : 1_024) << random.nextInt(5);
@@ -76,7 +95,8 @@ final class Clusters {
                 List<Integer> replicas =
                         random.ints(0, used).distinct().limit(factor).boxed().toList();
                 long bytes = random.nextLong(maxBytes);
-                partitions.add(partition(topic, i, replicas, bytes, bytes >> 10, random.nextInt(10) == 0));
+                partitions.add(preferring(
+                        partition(topic, i, replicas, bytes, bytes >> 10, random.nextInt(10) == 0), preference));
             }
         }
         return new ClusterLoad(brokers, partitions);
@@ -113,7 +133,15 @@ final class Clusters {
 
     static PartitionLoad with(PartitionLoad old, List<Integer> replicas, int leader) {
         return new PartitionLoad(
-                old.id(), replicas, leader, replicas, false, old.pinned(), old.bytes(), old.bytesPerSecond());
+                old.id(),
+                replicas,
+                leader,
+                replicas,
+                false,
+                old.pinned(),
+                old.bytes(),
+                old.bytesPerSecond(),
+                old.preference());
     }
 
     /** For each broker, the sum of a weight over its replicas. */

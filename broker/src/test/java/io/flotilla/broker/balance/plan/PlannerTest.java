@@ -14,11 +14,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.balance.plan.Plan.Move;
 import io.flotilla.broker.balance.plan.Plan.Reason;
 import io.flotilla.broker.balance.plan.Plan.Transfer;
+import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.wire.message.BrokerState;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,7 +140,8 @@ class PlannerTest {
     @Test
     void leavesAPartitionWithALaggingReplicaAloneUnlessABrokerIsGone() {
         List<PartitionLoad> partitions = roundRobin(1, 9, 3, 0).stream()
-                .map(p -> new PartitionLoad(p.id(), p.replicas(), 0, List.of(0, 1), false, false, 0, 0))
+                .map(p -> new PartitionLoad(
+                        p.id(), p.replicas(), 0, List.of(0, 1), false, false, 0, 0, LeaderPreference.NONE))
                 .toList();
         List<BrokerLoad> brokers = brokers(4, 1);
         assertThat(plan(new ClusterLoad(brokers, partitions)).moves()).isEmpty();
@@ -168,7 +171,10 @@ class PlannerTest {
             partitions.set(i, Clusters.with(partitions.get(i), partitions.get(i).replicas(), 2));
         }
         PartitionLoad lagging = partitions.get(9);
-        partitions.set(9, new PartitionLoad(lagging.id(), lagging.replicas(), 2, List.of(1, 2), false, false, 0, 0));
+        partitions.set(
+                9,
+                new PartitionLoad(
+                        lagging.id(), lagging.replicas(), 2, List.of(1, 2), false, false, 0, 0, LeaderPreference.NONE));
         ClusterLoad cluster = new ClusterLoad(brokers(3, 1), partitions);
 
         assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 20)).transfers())
@@ -176,6 +182,48 @@ class PlannerTest {
                 .containsExactly(0, 0, 0);
         assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 100)).transfers())
                 .isEmpty();
+    }
+
+    @Test
+    void leadersEndInTheBestRackThatHasAReplica() {
+        for (long seed = 1; seed < SEEDS; seed += 2) {
+            ClusterLoad random = Clusters.random(seed);
+            List<BrokerLoad> brokers = brokers(random.brokers().size(), 4);
+            for (PartitionLoad p :
+                    balanced(new ClusterLoad(brokers, random.partitions())).partitions()) {
+                ToIntFunction<Integer> rank =
+                        id -> p.preference().rank(brokers.get(id).rack());
+                int best = p.replicas().stream().mapToInt(rank).min().orElseThrow();
+                assertThat(p.pinned() || rank.applyAsInt(p.leader()) == best)
+                        .as("seed %d, %s", seed, p)
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
+    void balancingKeepsAReplicaInTheLeaderRack() {
+        List<PartitionLoad> partitions = roundRobin(1, 12, 3, 0).stream()
+                .map(p -> Clusters.preferring(p, "racks:rack0"))
+                .toList();
+
+        ClusterLoad cluster = balanced(new ClusterLoad(brokers(6, 6), partitions));
+
+        assertThat(perLeader(cluster, p -> 1)).containsExactly(12L, 0L, 0L, 0L, 0L, 0L);
+        assertThat(perBroker(cluster, p -> 1).subList(1, 6)).allMatch(count -> count == 4 || count == 5);
+    }
+
+    @Test
+    void leadersSkipAFullBrokerForTheNextRack() {
+        List<BrokerLoad> brokers = brokers(3, 3);
+        brokers.set(0, new BrokerLoad(0, "rack0", BrokerState.ACTIVE, false, -1, GIB));
+        PartitionLoad partition =
+                Clusters.preferring(partition(1, 0, List.of(0, 1, 2), 0, 0, false), "ordered_racks:rack0,rack2");
+
+        Plan plan = plan(new ClusterLoad(brokers, List.of(Clusters.with(partition, partition.replicas(), 1))));
+
+        assertThat(plan.moves()).isEmpty();
+        assertThat(plan.transfers()).extracting(Transfer::to).containsExactly(2);
     }
 
     /** Prints the processor time that planning takes. */

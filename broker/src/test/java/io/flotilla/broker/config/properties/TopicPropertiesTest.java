@@ -43,7 +43,11 @@ class TopicPropertiesTest {
         }
         assertThat(TopicProperties.all().keySet())
                 .filteredOn(name -> !List.of(
-                                "write.caching", "follower.read", "schema.validation.mode", "deletion.protection")
+                                "write.caching",
+                                "follower.read",
+                                "schema.validation.mode",
+                                "deletion.protection",
+                                "leaders.preference")
                         .contains(name))
                 .filteredOn(name -> !name.startsWith("confluent."))
                 .filteredOn(name -> !name.endsWith(".throttled.replicas")) // Kafka's, though not its clients'
