@@ -121,6 +121,7 @@ final class CalmCluster {
     /** Who leads a partition, {@code topic-N}; 0 while nobody does. */
     int leaderOf(String partition) {
         return brokers.stream()
+                .filter(broker -> broker.broker() != null)
                 .filter(broker -> broker.broker().replicas().all().stream()
                         .anyMatch(replica -> replica.name().equals(partition) && replica.isLeading()))
                 .mapToInt(SimBroker::id)

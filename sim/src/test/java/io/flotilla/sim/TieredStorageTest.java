@@ -90,7 +90,7 @@ class TieredStorageTest {
                 .isEqualTo(ErrorCode.NONE);
         tier.write(6);
         tier.cluster.run(1_000);
-        assertThat(tier.store.objects()).isEmpty();
+        assertThat(tier.log().manifest().objects()).isEmpty();
 
         tier.store.fail(1);
         tier.cluster.run(8_000);
