@@ -54,7 +54,7 @@ class BatchValidatorTest {
         assertThat(validator.maxTimestamp()).isEqualTo(RecordBatch.NO_TIMESTAMP);
     }
 
-    /** The structure faults that kafka-clients can judge too: the same error as Kafka 4.3 answers. */
+    /** The structure faults that kafka-clients can judge too: the same error as Kafka 4.4 answers. */
     @Test
     void answersKafkasErrorForBrokenStructure() {
         assertLikeKafka(BatchFault.EMPTY, bytes -> bytes.writerIndex(0));

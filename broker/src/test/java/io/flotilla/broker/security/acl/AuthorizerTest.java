@@ -110,7 +110,7 @@ class AuthorizerTest {
         return address + "/" + (bits - random.nextInt(random.nextBoolean() ? 4 : bits + 1));
     }
 
-    /** The Kafka of the tests compares hosts as text, so it also gets each client that a host stands for. */
+    /** Kafka compares single addresses as text, so it also gets each client that a host stands for. */
     private static List<String> spellOut(String host) throws IOException {
         List<String> hosts = new ArrayList<>(List.of(host));
         if (!host.equals("*") && !host.equals("localhost")) {

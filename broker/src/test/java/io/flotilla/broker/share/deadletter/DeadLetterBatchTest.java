@@ -40,6 +40,13 @@ final class DeadLetterBatchTest {
     }
 
     @Test
+    void theLettersOfABatchThatIsTooLargeToBufferHaveNoValues() {
+        assertThat(build(Batches.compressed(Compression.GZIP, "a", "x".repeat(2 << 20)), 10, 11))
+                .extracting(Record::valueText)
+                .containsExactly(null, null);
+    }
+
+    @Test
     void aRecordThatDoesNotFitWaitsForTheNextBatchAndThenGoesWithoutItsValue() {
         String large = "x".repeat(MAX_BYTES);
         assertThat(build(Batches.of("a", large, "c"), 10, 11, 12))
