@@ -10,6 +10,8 @@ request
   calledId     int32         # whom the caller means to reach
   nonce        uuid  tag 0   # random: the caller has a shared secret, and asks for a challenge
   proof        bytes tag 1   # the caller's answer to the challenge
+  session      int64 tag 2   # not 0: this connection is a lane of the link that was answered with this session
+  lane         int16 tag 3   # the number of the caller's event loop that sends on the lane
 
 response
   errorCode     int16
@@ -19,6 +21,7 @@ response
   highestFormat int16  = 1 tag 0   # the highest format version that the answering broker reads
   challenge     uuid  tag 1        # random: the caller is not accepted yet, and must call again with a proof
   proof         bytes tag 2        # the answering broker's, once the caller's was valid
+  session       int64 tag 3        # names the link for its lanes; 0 from a broker that takes none
 
 # Opaque bytes, one-way: there is no response.
 api 32001 PeerFrame versions 0 flexible 0+

@@ -158,6 +158,11 @@ public final class PartitionLog extends LogView {
         writer.setSyncInterval(entries);
     }
 
+    /** Whether the loop wakes up to hear that appends are durable, as it does at first. If not, it hears when it next runs. */
+    public void setDurabilityAwaited(boolean awaited) {
+        writer.setAwaited(awaited);
+    }
+
     /** Syncs, in the background, whatever write caching has left unsynced. */
     public void sync() {
         if (isUsable() && disk().syncedIndex() < lastIndex()) {

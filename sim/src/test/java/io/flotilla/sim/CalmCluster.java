@@ -40,6 +40,7 @@ final class CalmCluster {
     private final Map<String, String> overrides;
     private SimObjectStore objectStore;
     private Variant variant = Variant.RIGHT;
+    private int loops = 1;
 
     CalmCluster() {
         this(Map.of());
@@ -53,6 +54,11 @@ final class CalmCluster {
     /** Brokers that start from now on keep to these rules. */
     void runWith(Rules rules) {
         variant = new Variant(rules, UnaryOperator.identity(), Variant.SAFE_DRIFT);
+    }
+
+    /** Brokers that start from now on have this many event loops. */
+    void useLoops(int count) {
+        loops = count;
     }
 
     /** Gives the brokers that start from now on an object store. */
@@ -104,7 +110,7 @@ final class CalmCluster {
                 "60000"));
         properties.putAll(overrides);
         SimCluster.numberRack(properties, id);
-        SimBroker broker = new SimBroker(id, world, network, new Metrics(), 1, properties, variant);
+        SimBroker broker = new SimBroker(id, world, network, new Metrics(), loops, properties, variant);
         broker.setObjectStore(objectStore);
         return broker;
     }

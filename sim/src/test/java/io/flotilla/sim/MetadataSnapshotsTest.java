@@ -281,7 +281,10 @@ class MetadataSnapshotsTest {
                                 .allMatch(id -> cluster.image(id).offset()
                                         == cluster.image(3).offset()));
         for (int id : brokers) {
-            assertThat(cluster.image(id)).usingRecursiveComparison().isEqualTo(cluster.image(3));
+            assertThat(cluster.image(id))
+                    .usingRecursiveComparison()
+                    .ignoringFields("topicHistory")
+                    .isEqualTo(cluster.image(3));
         }
     }
 

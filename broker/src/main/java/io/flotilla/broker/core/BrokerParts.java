@@ -171,6 +171,7 @@ public final class BrokerParts {
                 environment.clock(),
                 metadata,
                 this::metadataReplica,
+                offset -> replicas().isApplying(offset),
                 controller,
                 config.get(BalanceProperties.CONCURRENT_MOVES));
         this.replicas = new Replicas(

@@ -11,6 +11,12 @@ public interface Connection {
     /** The loop this connection belongs to. */
     EventLoop loop();
 
+    /**
+     * Hands the connection to another loop of its scheduler. To be called while the handler takes a frame; the next one comes on the new
+     * loop. Until then only this call of the handler may send. Networks in memory may leave the connection where it is.
+     */
+    default void moveTo(EventLoop loop) {}
+
     /** Where buffers to be sent here come from. */
     default ByteBufAllocator allocator() {
         return PooledByteBufAllocator.DEFAULT;

@@ -1,13 +1,13 @@
 package io.flotilla.broker.env;
 
-import java.util.concurrent.Executor;
+import io.flotilla.log.loop.LazyExecutor;
 
 /**
  * One thread's queue of short, non-blocking tasks, run one at a time in the order they were submitted. Connections and
  * partitions each belong to one loop, and their state is touched by that loop only, so neither needs locks.
  * {@link #execute} and {@link #schedule} may be called from any thread.
  */
-public interface EventLoop extends Executor {
+public interface EventLoop extends LazyExecutor {
     /** True when the caller runs on this loop. */
     boolean inEventLoop();
 

@@ -27,7 +27,6 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
-import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -241,8 +240,8 @@ public final class GroupMachine implements CoordinatorMachine {
 
     /** A machine that misses a deletion while it loads keeps the offsets until their retention ends. */
     @Override
-    public Outcome<?> metadataChanged(MetadataImage image, Map<String, UUID> deletedTopics) {
-        return deletedTopics.isEmpty() ? Outcome.read(null) : forgetTopics(deletedTopics);
+    public Outcome<?> topicsDeleted(Map<String, UUID> topics) {
+        return forgetTopics(topics);
     }
 
     @Override

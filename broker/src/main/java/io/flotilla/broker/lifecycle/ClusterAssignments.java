@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class ClusterAssignments implements Assignments {
     private final Clock clock;
     private final MetadataCache metadata;
     private final Supplier<Replica> replica;
+    private final LongPredicate isApplying;
     private final ControllerChannel controller;
     private final MoveSlots slots;
 
@@ -42,18 +44,21 @@ public final class ClusterAssignments implements Assignments {
      * @param loop the metadata partition's
      * @param concurrentMoves groups led by this broker that change their members at a time
      * @param replica this broker's replica of the metadata log, or null as long as it is not open
+     * @param isApplying see {@link Replicas#isApplying}
      */
     public ClusterAssignments(
             EventLoop loop,
             Clock clock,
             MetadataCache metadata,
             Supplier<Replica> replica,
+            LongPredicate isApplying,
             ControllerChannel controller,
             int concurrentMoves) {
         this.loop = loop;
         this.clock = clock;
         this.metadata = metadata;
         this.replica = replica;
+        this.isApplying = isApplying;
         this.controller = controller;
         this.slots = new MoveSlots(concurrentMoves);
     }
@@ -97,7 +102,8 @@ public final class ClusterAssignments implements Assignments {
     }
 
     private void awaitImage(long offset, long deadlineNanos, List<CompletableFuture<Void>> asked) {
-        if (metadata.image().offset() >= offset) {
+        // A leader that has not heard of its partition's last assignment would act on an older one.
+        if (metadata.image().offset() >= offset && !isApplying.test(offset)) {
             asked.forEach(one -> one.complete(null));
         } else if (clock.nanoTime() - deadlineNanos >= 0) {
             fail(asked);

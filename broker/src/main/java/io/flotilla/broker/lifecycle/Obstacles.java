@@ -4,6 +4,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.model.Remains;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -36,6 +37,10 @@ final class Obstacles {
 
     void removeIf(Predicate<PartitionId> isGone) {
         obstacles.keySet().stream().filter(isGone).toList().forEach(this::remove);
+    }
+
+    Set<PartitionId> partitions() {
+        return obstacles.keySet();
     }
 
     boolean contains(PartitionId id) {

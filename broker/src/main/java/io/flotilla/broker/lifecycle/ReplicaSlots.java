@@ -72,11 +72,6 @@ final class ReplicaSlots {
         slots.remove(id);
     }
 
-    /** All slots as they are now; they may be changed meanwhile. */
-    List<Map.Entry<PartitionId, Slot>> all() {
-        return List.copyOf(slots.entrySet());
-    }
-
     /** Whether each replica is open, has failed to open, or is excused. */
     boolean allOpened(Predicate<PartitionId> isExcused) {
         if (awaited == null || !isOpening(slots.get(awaited)) || isExcused.test(awaited)) {

@@ -16,6 +16,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Remains;
@@ -56,7 +57,7 @@ public final class Replicas {
     private final Clock clock;
     private final LogDirectories directories;
     private final ReplicaOpener opener;
-    private final TopicSettings configs;
+    private final ImageApplier applier;
     private final Listeners listeners;
 
     private final ReplicaSlots slots;
@@ -66,6 +67,8 @@ public final class Replicas {
     private MetadataImage applied = MetadataImage.EMPTY;
     private Beginning beginning;
     private long deletedUntil = -1;
+    /** What {@link MetadataHistory#advance} has said of the images that wait to be applied; else -1. */
+    private long doubtfulUntil = -1;
 
     private final Map<PartitionId, Replica> open;
     private final Obstacles obstacles;
@@ -92,7 +95,7 @@ public final class Replicas {
         this.directories = directories;
         this.opener = opener;
         this.obstacles = new Obstacles(opener.shards()::setOffline);
-        this.configs = configs;
+        this.applier = new ImageApplier(nodeId, loop, configs, wanted, new Changes());
         this.listeners = listeners;
         this.slots = new ReplicaSlots(loop, scheduler);
         this.metadataMembers = new MetadataMembers(nodeId, loop, scheduler.blocking());
@@ -162,46 +165,97 @@ public final class Replicas {
         return CompletableFuture.runAsync(found::settle, scheduler.blocking()).thenRunAsync(() -> {}, loop);
     }
 
-    /** Carries out a new image: opens what is new, removes what was deleted or moved away, passes on changes. On the loop. */
+    /**
+     * Carries out a new image: opens what is new, removes what was deleted or moved away, passes on changes. A large change takes
+     * several turns ({@link #isApplying}). On the loop.
+     */
     public void apply(MetadataImage image) {
-        long doubtfulUntil = metadataOpening.advance(image);
-        deletedUntil = Math.max(deletedUntil, doubtfulUntil);
-        for (Map.Entry<PartitionId, Slot> entry : slots.all()) {
-            PartitionId id = entry.getKey();
-            TopicInfo topic = image.topic(id.topicId());
-            if (id.equals(PartitionId.METADATA)) {
-                continue;
-            }
-            if (topic == null && image.isDeleted(id.topicId())) {
-                slots.remove(id);
-                remove(id, entry.getValue(), "its topic was deleted");
-            } else if (topic == null || !topic.hasPartition(id.partition())) {
-                // An image that comes from a snapshot can lack a partition without recording its deletion.
-                slots.remove(id);
-                setAside(id, entry.getValue(), "it is unknown to the cluster's metadata");
-            } else if (!topic.assignments().get(id.partition()).isHostedBy(nodeId)) {
-                slots.remove(id);
-                if (doubtfulUntil < 0) {
-                    remove(id, entry.getValue(), "its partition is assigned to other brokers");
-                } else {
-                    setAside(id, entry.getValue(), FoundLogs.MAY_HAVE_MOVED_HERE);
-                }
-            } else if (isToBeMadeAnew(entry.getValue(), topic.assignments().get(id.partition()))) {
-                slots.remove(id);
-                leave(id, entry.getValue());
-            }
-        }
-        wanted.keepOnly(image);
+        doubtfulUntil = Math.max(doubtfulUntil, metadataOpening.advance(image));
         Replica metadata = open.get(PartitionId.METADATA);
         if (metadata != null && !image.metadataVoters().isEmpty()) {
             metadataMembers.want(metadata, Goal.ofMetadata(image));
         }
-        applied = image;
-        beginning = Beginning.of(nodeId, image, deletedUntil);
-        for (TopicInfo topic : image.topics()) {
-            apply(new Wanted(topic, configs.apply(topic, image), image.mirrors().topic(topic.id())));
+        applier.apply(image);
+    }
+
+    /** Whether replicas have yet to hear of metadata up to this offset that was passed to {@link #apply}. On the loop. */
+    public boolean isApplying(long offset) {
+        return applier.isApplying(offset);
+    }
+
+    /** Counts the partitions that images have made this broker look at. On the loop. */
+    public long partitionsVisited() {
+        return applier.visits();
+    }
+
+    /** What an image does to single replicas. */
+    private final class Changes implements ImageApplier.Target {
+        private final TaskBatch passed = new TaskBatch();
+        private boolean isDoubtful;
+
+        @Override
+        public boolean begin(MetadataImage image) {
+            isDoubtful = doubtfulUntil >= 0;
+            deletedUntil = Math.max(deletedUntil, doubtfulUntil);
+            doubtfulUntil = -1;
+            applied = image;
+            beginning = Beginning.of(nodeId, image, deletedUntil);
+            return directories.failed() > 0;
         }
-        obstacles.removeIf(id -> !slots.contains(id) && !isWanted(id));
+
+        @Override
+        public Collection<PartitionId> obstructed() {
+            return obstacles.partitions();
+        }
+
+        @Override
+        public void removeUnwanted(MetadataImage image, PartitionId id) {
+            Slot slot = slots.get(id);
+            if (slot == null) {
+                return;
+            }
+            TopicInfo topic = image.topic(id.topicId());
+            if (topic == null && image.isDeleted(id.topicId())) {
+                slots.remove(id);
+                remove(id, slot, "its topic was deleted");
+            } else if (topic == null || !topic.hasPartition(id.partition())) {
+                // An image that comes from a snapshot can lack a partition without recording its deletion.
+                slots.remove(id);
+                setAside(id, slot, "it is unknown to the cluster's metadata");
+            } else if (!topic.assignments().get(id.partition()).isHostedBy(nodeId)) {
+                slots.remove(id);
+                if (isDoubtful) {
+                    setAside(id, slot, FoundLogs.MAY_HAVE_MOVED_HERE);
+                } else {
+                    remove(id, slot, "its partition is assigned to other brokers");
+                }
+            } else if (isToBeMadeAnew(slot, topic.assignments().get(id.partition()))) {
+                slots.remove(id);
+                leave(id, slot);
+            }
+        }
+
+        @Override
+        public void ensure(Wanted now, PartitionId id, boolean isChanged) {
+            Replica replica = open.get(id);
+            if (replica != null) {
+                if (isChanged) {
+                    passed.add(replica.loop(), () -> pass(now, replica));
+                }
+            } else if (!slots.contains(id)) {
+                open(now, id);
+            }
+        }
+
+        @Override
+        public void sliceEnded() {
+            passed.post();
+        }
+
+        @Override
+        public void walkEnded() {
+            obstacles.removeIf(id -> !slots.contains(id) && !isWanted(id));
+        }
     }
 
     /** Whether a replica's directory has failed, and others can give what it has lost, or it has moved by now. */
@@ -209,25 +263,6 @@ public final class Replicas {
         return slot.directory().failure() != null
                 && (!assignment.isOnlyOn(nodeId) || directories.holding(slot.logId()) != null)
                 && directories.working().findAny().isPresent();
-    }
-
-    private void apply(Wanted now) {
-        TopicInfo topic = now.topic();
-        boolean isChanged = wanted.put(now);
-        for (int partition = 0; partition < topic.partitions(); partition++) {
-            if (!topic.assignments().get(partition).isHostedBy(nodeId)) {
-                continue;
-            }
-            PartitionId id = new PartitionId(topic.id(), partition);
-            Replica replica = open.get(id);
-            if (replica != null) {
-                if (isChanged) {
-                    pass(now, id, replica);
-                }
-            } else if (!slots.contains(id)) {
-                open(now, id);
-            }
-        }
     }
 
     private void open(Wanted now, PartitionId id) {
@@ -251,22 +286,14 @@ public final class Replicas {
         return new Joining(terms, now.config());
     }
 
-    private void pass(Wanted now, PartitionId id, Replica replica) {
-        reconfigure(replica, now.config());
-        Goal goal = Goal.of(now.assignment(id));
-        replica.loop().execute(() -> {
-            replica.mirror().assign(now.mirror());
-            replica.want(goal);
-        });
-    }
-
-    private void reconfigure(Replica replica, TopicConfig config) {
-        if (!config.equals(replica.config())) {
-            replica.loop().execute(() -> {
-                replica.configure(config);
-                replica.log().reconfigure(opener.logConfig(config, replica.id()));
-            });
+    /** On the replica's loop. */
+    private void pass(Wanted now, Replica replica) {
+        if (!now.config().equals(replica.config())) {
+            replica.configure(now.config());
+            replica.log().reconfigure(opener.logConfig(now.config(), replica.id()));
         }
+        replica.mirror().assign(now.mirror());
+        replica.want(Goal.of(now.assignment(replica.id())));
     }
 
     private CompletableFuture<Replica> open(PartitionId id, LogId logId, Joining joining) {
@@ -317,8 +344,8 @@ public final class Replicas {
         // The topic may have changed meanwhile.
         loop.execute(() -> {
             Wanted now = wanted.of(id);
-            if (now != null) {
-                pass(now, id, replica);
+            if (now != null && now.topic().hasPartition(id.partition())) {
+                replica.loop().execute(() -> pass(now, replica));
             }
         });
     }
@@ -477,11 +504,12 @@ public final class Replicas {
 
     /** Whether every replica wanted so far is open, or known to be damaged; on the loop. */
     public boolean allOpened() {
-        return slots.allOpened(obstacles::contains);
+        return !isApplying(Long.MAX_VALUE) && slots.allOpened(obstacles::contains);
     }
 
     /** Closes all replicas and completes once their logs are closed. On the loop. */
     public CompletableFuture<Void> close() {
+        applier.cancel();
         return slots.closeAll();
     }
 }

@@ -2,11 +2,11 @@ package io.flotilla.broker.lifecycle;
 
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.metadata.Assignment;
-import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -17,19 +17,26 @@ final class WantedTopics {
         Assignment assignment(PartitionId id) {
             return topic.assignments().get(id.partition());
         }
+
+        boolean hasSettingsOf(Wanted other) {
+            return config.equals(other.config) && Objects.equals(mirror, other.mirror);
+        }
     }
 
     private final Map<UUID, Wanted> topics = new ConcurrentHashMap<>();
 
-    /** Forgets what an image does not have any more. */
-    void keepOnly(MetadataImage image) {
-        topics.keySet().removeIf(id -> image.topic(id) == null);
+    void remove(UUID topicId) {
+        topics.remove(topicId);
     }
 
-    /** Takes over a topic as it is now; whether that is another one than before. */
-    boolean put(Wanted now) {
-        // Compared once and not for each partition: it takes a look at all of them.
-        return !now.equals(topics.put(now.topic().id(), now));
+    /** Takes over a topic as it is now; returns it as it was, or null. */
+    Wanted put(Wanted now) {
+        return topics.put(now.topic().id(), now);
+    }
+
+    /** A topic, or null. */
+    Wanted of(UUID topicId) {
+        return topics.get(topicId);
     }
 
     /** A partition's topic, or null. */

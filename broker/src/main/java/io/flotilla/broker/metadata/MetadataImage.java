@@ -4,8 +4,11 @@ import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.pcollections.HashPMap;
@@ -44,8 +47,11 @@ public final class MetadataImage {
     private final TreePMap<Integer, TreePMap<String, String>> brokerConfigs;
     private final TreePMap<String, TreePMap<String, String>> groupConfigs;
     private final TreePMap<String, TreePMap<String, String>> clientMetrics;
+    /** Differs between equal images of different brokers. */
+    private final transient TopicHistory topicHistory;
 
     MetadataImage(MetadataState state) {
+        this.topicHistory = state.topicHistory;
         this.offset = state.offset;
         this.clusterId = state.clusterId;
         this.brokers = state.brokers;
@@ -226,6 +232,37 @@ public final class MetadataImage {
     /** All topics, ordered by name. */
     public Collection<TopicInfo> topics() {
         return topicsByName.values();
+    }
+
+    /**
+     * The ids of the topics that were created, deleted or changed since another image, their mirror records included; perhaps of a few
+     * more. It costs a step per change, or per topic if a snapshot or very many changes lie between the images.
+     */
+    public Set<UUID> topicsChangedSince(MetadataImage earlier) {
+        Set<UUID> recorded = topicHistory.since(earlier.topicHistory);
+        if (recorded != null) {
+            return recorded;
+        }
+        Set<UUID> changed = new LinkedHashSet<>();
+        for (MetadataImage image : List.of(earlier, this)) {
+            for (TopicInfo topic : image.topics()) {
+                UUID id = topic.id();
+                if (!Objects.equals(earlier.topic(id), topic(id))
+                        || !Objects.equals(earlier.mirrors.topic(id), mirrors.topic(id))) {
+                    changed.add(id);
+                }
+            }
+        }
+        return changed;
+    }
+
+    /** The topics of another image that this one lacks. */
+    public List<TopicInfo> topicsGoneSince(MetadataImage earlier) {
+        return topicsChangedSince(earlier).stream()
+                .filter(id -> topic(id) == null)
+                .map(earlier::topic)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** The topics from this name on, ordered by name. */

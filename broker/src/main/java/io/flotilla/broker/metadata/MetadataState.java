@@ -104,6 +104,9 @@ public final class MetadataState {
     /** The subscriptions to client metrics, by name; no entry is empty. Since format version 4. */
     public TreePMap<String, TreePMap<String, String>> clientMetrics = TreePMap.empty();
 
+    /** Not part of the state: a snapshot starts a new one. */
+    transient TopicHistory topicHistory = new TopicHistory();
+
     /** Dynamic configuration of one broker; empty when none. */
     public TreePMap<String, String> brokerConfigs(int brokerId) {
         return brokerConfigs.getOrDefault(brokerId, TreePMap.empty());
@@ -179,6 +182,7 @@ public final class MetadataState {
             mirroredAcls = mirroredAcls.minusAll(aclsOf(removal.name()));
         } else if (message instanceof ClusterMirrorTopicRecord topic) {
             mirrors = mirrors.with(MirrorTopic.of(topic));
+            topicHistory = topicHistory.with(topic.topicId());
         }
         offset = record.offset();
     }
@@ -273,6 +277,7 @@ public final class MetadataState {
         TopicInfo topic = existing(record.topicId());
         topicsByName = topicsByName.minus(topic.name());
         topicsById = topicsById.minus(topic.id());
+        topicHistory = topicHistory.with(topic.id());
         namesByMetricForm = namesByMetricForm.minus(TopicNames.metricForm(topic.name()));
         partitionCount -= topic.partitions();
         replicaCounts.remove(topic.replicas());
@@ -322,6 +327,7 @@ public final class MetadataState {
     private void put(TopicInfo topic) {
         topicsByName = topicsByName.plus(topic.name(), topic);
         topicsById = topicsById.plus(topic.id(), topic);
+        topicHistory = topicHistory.with(topic.id());
     }
 
     private TopicInfo existing(UUID id) {

@@ -37,7 +37,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private static final long LINGER_SECONDS = 5;
 
     private final Channel channel;
-    private final NettyLoop loop;
+    /** Changes only in {@link #moveTo}. */
+    private volatile NettyLoop loop;
+
     private final ConnectionHandler handler;
     private final FrameReader reader;
     private final ReadGate gate;
@@ -145,6 +147,37 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     @Override
     public EventLoop loop() {
         return loop;
+    }
+
+    @Override
+    public void moveTo(EventLoop target) {
+        if (target != loop) {
+            setReading(false);
+            loop.execute(() -> channel.deregister().addListener(removed -> leaveFor((NettyLoop) target)));
+        }
+    }
+
+    private void leaveFor(NettyLoop target) {
+        if (closing) {
+            channel.close();
+            return;
+        }
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        // Queued first, so that whoever sees the new loop finds the channel registered there.
+        target.execute(() -> {
+            loop = target;
+            target.netty().register(channel).addListener(added -> arrived());
+        });
+        loop = target;
+    }
+
+    private void arrived() {
+        if (maxIdleNanos > 0 && !closing) {
+            scheduleIdleCheck(maxIdleNanos);
+        }
+        setReading(true);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.flotilla.broker.net;
 
 import io.flotilla.broker.env.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** One of Netty's event loops: sockets and the broker's own tasks share its thread. */
@@ -24,6 +25,11 @@ final class NettyLoop implements EventLoop {
     @Override
     public void execute(Runnable task) {
         netty.execute(task);
+    }
+
+    @Override
+    public void executeLazily(Runnable task) {
+        ((SingleThreadEventExecutor) netty).lazyExecute(task);
     }
 
     @Override

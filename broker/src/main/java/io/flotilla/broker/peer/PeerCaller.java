@@ -3,8 +3,9 @@ package io.flotilla.broker.peer;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -21,14 +22,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The receiving end of a link another broker dialed: takes its greetings and frames, and leaves its other requests to the
- * dispatcher's handler. Lives on its connection's loop.
+ * dispatcher's handler. It also receives a lane of such a link, which carries no requests. Lives on its connection's loop.
  */
 final class PeerCaller implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerCaller.class);
 
     private final PeerReception reception;
     private final PeerSecurity security;
-    private final RandomSource random;
+    private final Environment environment;
     private final Peers.Listener listener;
     private final Metrics metrics;
     private final LogThrottle logThrottle;
@@ -37,18 +38,20 @@ final class PeerCaller implements ConnectionHandler {
     private PeerLogin login;
     /** Who is calling; null until a greeting was accepted. */
     private PeerReception.Guest guest;
+    /** Whether the connection is a lane of the guest's link. {@link #requests} has ended then. */
+    private boolean isLane;
 
     PeerCaller(
             PeerReception reception,
             PeerSecurity security,
-            RandomSource random,
+            Environment environment,
             Peers.Listener listener,
             Metrics metrics,
             LogThrottle logThrottle,
             ConnectionHandler requests) {
         this.reception = reception;
         this.security = security;
-        this.random = random;
+        this.environment = environment;
         this.listener = listener;
         this.metrics = metrics;
         this.logThrottle = logThrottle;
@@ -58,7 +61,7 @@ final class PeerCaller implements ConnectionHandler {
     @Override
     public void opened(Connection connection) {
         this.connection = connection;
-        this.login = new PeerLogin(security, connection, random);
+        this.login = new PeerLogin(security, connection, environment.random());
         requests.opened(connection);
     }
 
@@ -74,7 +77,7 @@ final class PeerCaller implements ConnectionHandler {
             refuse(frame, "a request before its handshake was accepted");
             return;
         }
-        if (guest != null) {
+        if (guest != null && !isLane) {
             reception.heard(guest);
         }
         try {
@@ -82,6 +85,8 @@ final class PeerCaller implements ConnectionHandler {
                 greet(frame);
             } else if (AcceptedConnection.startsWith(frame, ApiKey.PEER_FRAME)) {
                 deliver(frame);
+            } else if (isLane) {
+                refuse(frame, "a request on a connection for replication");
             } else {
                 requests.frame(connection, frame);
             }
@@ -92,11 +97,17 @@ final class PeerCaller implements ConnectionHandler {
 
     @Override
     public void writable(Connection connection) {
-        requests.writable(connection);
+        if (!isLane) {
+            requests.writable(connection);
+        }
     }
 
     @Override
     public void closed(Connection connection, Closed why) {
+        if (isLane) {
+            reception.laneClosed();
+            return;
+        }
         if (guest != null) {
             reception.left(guest);
         }
@@ -140,12 +151,26 @@ final class PeerCaller implements ConnectionHandler {
 
     private void admit(PeerHelloRequest hello, PeerHelloResponse.Builder answer) {
         connection.authenticated();
-        PeerReception.Verdict verdict = reception.judge(hello, connection);
+        boolean opensLane = guest == null && hello.session() != PeerReception.NO_SESSION;
+        PeerReception.Verdict verdict = isLane
+                ? new PeerReception.Accepted(guest)
+                : opensLane ? reception.judgeLane(hello, connection) : reception.judge(hello, connection);
         if (verdict instanceof PeerReception.Accepted accepted) {
             guest = accepted.guest();
             connection.setMaxFrameBytes(PeerLink.MAX_FRAME_BYTES);
+            if (opensLane) {
+                becomeLane(hello.lane());
+            }
         }
         reception.answer(verdict, answer);
+    }
+
+    /** Brokers with equally many loops keep a partition on the same one, so its frames need not change threads here. */
+    private void becomeLane(int number) {
+        isLane = true;
+        requests.closed(connection, new Closed(Closed.Cause.LOCAL, "it carries only replication"));
+        Scheduler scheduler = environment.scheduler();
+        connection.moveTo(scheduler.loop(Math.floorMod(number, scheduler.loops())));
     }
 
     private void refuse(ByteBuf frame, String what) {

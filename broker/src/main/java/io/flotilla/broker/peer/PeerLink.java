@@ -5,9 +5,6 @@ import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.env.Network;
-import io.flotilla.broker.env.RandomSource;
-import io.flotilla.broker.env.TlsContext;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
@@ -31,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerLink implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
-    private static final long GREETING_MS = PeerReception.SILENCE_MS / 3;
+    static final long GREETING_MS = PeerReception.SILENCE_MS / 3;
     private static final long MIN_PAUSE_MS = 50;
     private static final long MAX_PAUSE_MS = 500;
     /** More bytes waiting than this would only arrive too late to be of use, unless it is for a single frame that they are so many. */
@@ -43,14 +40,11 @@ final class PeerLink implements ConnectionHandler {
     static final int MAX_FRAME_BYTES = 1 << 30;
 
     private final PeerIdentity identity;
-    private final PeerSecurity security;
-    private final RandomSource nonces;
+    private final PeerDialer dialer;
     private final int nodeId;
-    private final InetSocketAddress address;
     /** The other broker in log lines: its node id and address. */
     private final String name;
 
-    private final Network network;
     private final EventLoop loop;
     private final RandomGenerator random;
     private final Peers.Listener listener;
@@ -58,8 +52,8 @@ final class PeerLink implements ConnectionHandler {
     /** In bytes. It may be one record, as large as clients may send, behind which others and heartbeats are to go on. */
     private final AtomicInteger largestFrame = new AtomicInteger();
 
-    /** The connection while the link is up, else null. */
-    private volatile Connection up;
+    /** The same as {@link #lanes} while the link is up, else null. */
+    private volatile PeerLanes up;
 
     /** The highest format version that the other broker reads; set before the link is up. */
     private volatile int peerFormat;
@@ -69,6 +63,10 @@ final class PeerLink implements ConnectionHandler {
 
     /** Belongs to {@link #connection}. */
     private PeerLogin login;
+    /** Null until the handshake on {@link #connection} has succeeded. */
+    private PeerLanes lanes;
+    /** A lane has ended, so {@link #connection} is closing. */
+    private boolean laneBroke;
 
     private long incarnation;
     private long pauseMs = MIN_PAUSE_MS;
@@ -88,12 +86,9 @@ final class PeerLink implements ConnectionHandler {
             Environment environment,
             Peers.Listener listener) {
         this.identity = identity;
-        this.security = security;
-        this.nonces = environment.random();
+        this.dialer = new PeerDialer(identity, security, nodeId, address, environment);
         this.nodeId = nodeId;
-        this.address = address;
-        this.name = "broker " + nodeId + " at " + address.getHostString() + ":" + address.getPort();
-        this.network = environment.network();
+        this.name = dialer.name();
         this.loop =
                 environment.scheduler().loop(nodeId % environment.scheduler().loops());
         this.random = environment.random().newGenerator();
@@ -107,25 +102,26 @@ final class PeerLink implements ConnectionHandler {
     }
 
     InetSocketAddress address() {
-        return address;
+        return dialer.address();
     }
 
     boolean isUp() {
         return up != null;
     }
 
-    /** Sends a frame, or returns false; takes over the payload in any case. */
-    boolean send(ByteBuf payload) {
-        Connection to = up;
-        if (to == null
+    /** Sends a frame on a loop's lane or on {@link Peers#MAIN}, or returns false; takes over the payload in any case. */
+    boolean send(int lane, ByteBuf payload) {
+        PeerLanes all = up;
+        if (all == null
                 || isTooOld(peerFormat)
-                || to.pendingBytes() > Math.max(MAX_PENDING_BYTES, 2L * largestFrame.get())) {
+                || all.pendingBytes() > Math.max(MAX_PENDING_BYTES, 2L * largestFrame.get())) {
             payload.release();
             return false;
         }
         if (payload.readableBytes() > largestFrame.get()) {
             largestFrame.accumulateAndGet(payload.readableBytes(), Math::max);
         }
+        Connection to = lane == Peers.MAIN ? all.main() : all.of(lane);
         ByteBuf frame;
         try {
             frame = encode(to.allocator(), new PeerFrameRequest(payload), (short) 0, 0);
@@ -138,12 +134,12 @@ final class PeerLink implements ConnectionHandler {
     }
 
     long pendingBytes() {
-        Connection to = up;
-        return to == null ? 0 : to.pendingBytes();
+        PeerLanes all = up;
+        return all == null ? 0 : all.pendingBytes();
     }
 
     <R extends ApiMessage> CompletableFuture<R> call(ApiKey api, short version, ApiMessage request, long timeoutMs) {
-        return calls.start(() -> up, api, version, request, timeoutMs);
+        return calls.start(() -> up == null ? null : connection, api, version, request, timeoutMs);
     }
 
     void start() {
@@ -165,9 +161,9 @@ final class PeerLink implements ConnectionHandler {
     /** The other broker greeted this one: it is there, so there is no point in waiting to dial it. */
     void greeted(long incarnation) {
         loop.execute(() -> {
-            if (up != null && this.incarnation != incarnation) {
+            if (lanes != null && this.incarnation != incarnation) {
                 // What this link leads to is a process before that one.
-                up.close();
+                connection.close();
             } else if (connection == null && !dialing) {
                 cancelTimer();
                 dial();
@@ -179,7 +175,7 @@ final class PeerLink implements ConnectionHandler {
     public void opened(Connection opened) {
         dialing = false;
         connection = opened;
-        login = new PeerLogin(security, opened, nonces);
+        login = dialer.newLogin(opened);
         if (stopped) {
             opened.close();
         } else {
@@ -208,7 +204,9 @@ final class PeerLink implements ConnectionHandler {
         if (stopped) {
             return;
         }
-        if (down(why.detail())) {
+        boolean wasUp = down(why.detail()) || laneBroke;
+        laneBroke = false;
+        if (wasUp) {
             dial();
             return;
         }
@@ -225,8 +223,12 @@ final class PeerLink implements ConnectionHandler {
     /** The link is down if it was up, which is what this returns. */
     private boolean down(String reason) {
         boolean wasUp = up != null;
+        up = null;
+        if (lanes != null) {
+            lanes.close();
+            lanes = null;
+        }
         if (wasUp) {
-            up = null;
             broken = true;
             LOG.info("Link to {} is down: {}", name, reason);
             listener.disconnected(nodeId, false);
@@ -239,12 +241,7 @@ final class PeerLink implements ConnectionHandler {
         if (!stopped && !dialing && connection == null) {
             timer = null;
             dialing = true;
-            TlsContext tls = security.tls().to(nodeId);
-            if (tls == null) {
-                network.connect(address, MAX_FRAME_BYTES, loop, this);
-            } else {
-                network.connect(address, MAX_FRAME_BYTES, tls, loop, this);
-            }
+            dialer.dial(loop, this);
         }
     }
 
@@ -258,15 +255,10 @@ final class PeerLink implements ConnectionHandler {
 
     private void greet() {
         Connection greeted = connection;
-        PeerHelloRequest hello = login.addTo(PeerHelloRequest.builder())
-                .clusterId(identity.clusterId().get())
-                .nodeId(identity.nodeId())
-                .incarnation(identity.incarnation())
-                .calledId(nodeId)
-                .build();
+        PeerHelloRequest hello = dialer.hello(login).build();
         calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello, PeerReception.SILENCE_MS)
                 .whenComplete((answer, failure) -> {
-                    if (connection == greeted) {
+                    if (connection == greeted && !laneBroke && !stopped) {
                         greetingEnded(answer, failure);
                     }
                 });
@@ -297,8 +289,10 @@ final class PeerLink implements ConnectionHandler {
         } else {
             peerFormat = answer.highestFormat();
             timer = loop.schedule(this::greet, GREETING_MS);
-            if (up == null) {
-                established(answer.incarnation());
+            if (lanes == null) {
+                incarnation = answer.incarnation();
+                lanes = new PeerLanes(dialer, loop, connection, this::established, this::laneEnded);
+                lanes.open(answer);
             }
         }
     }
@@ -309,9 +303,15 @@ final class PeerLink implements ConnectionHandler {
                 && format < identity.clusterFormat().getAsInt();
     }
 
-    private void established(long incarnation) {
-        this.incarnation = incarnation;
-        up = connection;
+    /** The frames of one loop may be lost, which counts for the whole broker. */
+    private void laneEnded(String reason) {
+        laneBroke = true;
+        down(reason);
+        connection.close();
+    }
+
+    private void established() {
+        up = lanes;
         broken = false;
         pauseMs = MIN_PAUSE_MS;
         lastFailure = "";

@@ -68,7 +68,7 @@ public final class PeerLinks implements Peers {
     }
 
     private PeerCaller caller(Supplier<ConnectionHandler> peer) {
-        return new PeerCaller(reception, security, environment.random(), listener, metrics, logThrottle, peer.get());
+        return new PeerCaller(reception, security, environment, listener, metrics, logThrottle, peer.get());
     }
 
     /** A handler for one connection to a controller listener: it closes a client's. See {@link #accept}. */
@@ -112,11 +112,16 @@ public final class PeerLinks implements Peers {
 
     @Override
     public boolean send(int nodeId, ByteBuf payload) {
+        return send(nodeId, MAIN, payload);
+    }
+
+    @Override
+    public boolean send(int nodeId, int lane, ByteBuf payload) {
         PeerLink link = links.get(nodeId);
         int bytes = payload.readableBytes();
         if (link == null) {
             payload.release();
-        } else if (link.send(payload)) {
+        } else if (link.send(lane, payload)) {
             metrics.peerBytesSent.add(bytes);
             return true;
         }

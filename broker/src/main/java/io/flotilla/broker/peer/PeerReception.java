@@ -5,11 +5,15 @@ import io.flotilla.broker.env.Connection;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
+import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Decides which brokers may link to this one, and knows which have. A node id belongs to the process that greeted with it
@@ -19,11 +23,19 @@ final class PeerReception {
     /** A broker not heard from for so long is not alive; greetings come three times as often. */
     static final long SILENCE_MS = 3_000;
 
+    /** In a handshake: this is no lane. In its answer: this broker takes no lanes. */
+    static final long NO_SESSION = 0;
+    /** Of all brokers together: half of the connections that a listener keeps for brokers when clients have taken all others. */
+    static final int MAX_LANES = 128;
+
     private final PeerIdentity identity;
     private final Clock clock;
     private final Greeted greeted;
     /** The last that was accepted with each node id, also when it has left. */
     private final ConcurrentMap<Integer, Guest> guests = new ConcurrentHashMap<>();
+
+    private final AtomicLong sessions = new AtomicLong(NO_SESSION);
+    private final Semaphore freeLanes = new Semaphore(MAX_LANES);
 
     private volatile String callersCluster;
     private volatile boolean closed;
@@ -50,13 +62,16 @@ final class PeerReception {
     static final class Guest {
         private final int nodeId;
         private final long incarnation;
+        private final long session;
         private final Connection connection;
+        private final Queue<Connection> lanes = new ConcurrentLinkedQueue<>();
         private volatile long heardNanos;
         private volatile boolean gone;
 
-        Guest(int nodeId, long incarnation, Connection connection, long heardNanos) {
+        Guest(int nodeId, long incarnation, long session, Connection connection, long heardNanos) {
             this.nodeId = nodeId;
             this.incarnation = incarnation;
+            this.session = session;
             this.connection = connection;
             this.heardNanos = heardNanos;
         }
@@ -67,6 +82,11 @@ final class PeerReception {
 
         long incarnation() {
             return incarnation;
+        }
+
+        private void close() {
+            connection.close();
+            lanes.forEach(Connection::close);
         }
     }
 
@@ -82,7 +102,7 @@ final class PeerReception {
             if (same && known.connection == connection || known != null && !same && alive(known, now)) {
                 return known;
             }
-            return new Guest(nodeId, hello.incarnation(), connection, now);
+            return new Guest(nodeId, hello.incarnation(), sessions.incrementAndGet(), connection, now);
         });
         if (guest.incarnation != hello.incarnation()) {
             return new Rejected(
@@ -92,7 +112,7 @@ final class PeerReception {
         }
         if (before != null && before != guest) {
             // Gone without a word, or given up by the same process. Nobody waits for the network to give up too.
-            before.connection.close();
+            before.close();
         }
         if (hello.clusterId() != null && identity.clusterId().get() == null) {
             callersCluster = hello.clusterId();
@@ -101,11 +121,37 @@ final class PeerReception {
         return new Accepted(guest);
     }
 
+    /** Decides on a lane, which shares the fate of its link. An accepted one must end with {@link #laneClosed}. */
+    Verdict judgeLane(PeerHelloRequest hello, Connection lane) {
+        Rejected rejected = refusal(hello);
+        if (rejected != null) {
+            return rejected;
+        }
+        Guest guest = guests.get(hello.nodeId());
+        if (guest == null || guest.incarnation != hello.incarnation() || guest.session != hello.session()) {
+            return new Rejected(ErrorCode.INVALID_REQUEST, "its link has ended");
+        }
+        if (!freeLanes.tryAcquire()) {
+            return new Rejected(ErrorCode.INVALID_REQUEST, "that broker has " + MAX_LANES + " such connections");
+        }
+        guest.lanes.add(lane);
+        if (guest.gone || isOutlived(guest)) {
+            lane.close();
+        }
+        return new Accepted(guest);
+    }
+
+    void laneClosed() {
+        freeLanes.release();
+    }
+
     void answer(Verdict verdict, PeerHelloResponse.Builder answer) {
         answer.nodeId(identity.nodeId()).incarnation(identity.incarnation()).highestFormat((short)
                 identity.highestFormat());
         if (verdict instanceof Rejected rejected) {
             answer.errorCode(rejected.error().code()).errorMessage(rejected.message());
+        } else if (verdict instanceof Accepted accepted) {
+            answer.session(accepted.guest().session);
         }
     }
 
@@ -128,6 +174,7 @@ final class PeerReception {
 
     void left(Guest guest) {
         guest.gone = true;
+        guest.lanes.forEach(Connection::close);
     }
 
     /**
@@ -141,7 +188,7 @@ final class PeerReception {
     /** Sends everybody away, and lets nobody in any more. */
     void close() {
         closed = true;
-        guests.values().forEach(guest -> guest.connection.close());
+        guests.values().forEach(Guest::close);
     }
 
     boolean isClosed() {

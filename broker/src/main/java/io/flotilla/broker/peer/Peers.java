@@ -9,17 +9,21 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Links between the brokers of one cluster, over the same listeners clients use. Every broker dials every other one it is
- * told about and sends on the connection it dialed, so a pair of brokers has two connections, one for each direction.
+ * told about and sends on the connections it dialed. A broker with several event loops adds a <i>lane</i> for each, so that a partition's
+ * frames leave from its own loop. The other broker reads a lane on the loop with the same number. A link breaks with any of its lanes.
  *
  * <p>A link is up once both ends have authenticated ({@link PeerSecurity}) and greeted each other: same cluster, the node id that was expected, no other living
  * broker with the sender's node id, and a receiver that reads the cluster's format version.
  * A greeting is repeated while the link is up, so a host that vanished without a word is
  * noticed within seconds. A link that broke is dialed again at once, then with short, growing, jittered pauses, for ever.
  *
- * <p>Frames may be lost when a link breaks; the others arrive once and in order, since nothing is taken from an old connection once
+ * <p>Frames may be lost when a link breaks; the others arrive once, and those of one lane in order, since nothing is taken from an old connection once
  * there is a new one. All methods may be called from any thread.
  */
 public interface Peers {
+    /** In place of a lane's number: the link's own connection. */
+    int MAIN = -1;
+
     /** Hears about links and frames. To be called once, before {@link #setPeers}. */
     void listen(Listener listener);
 
@@ -39,6 +43,11 @@ public interface Peers {
      * @return false when the frame was dropped: the link is down, or too many bytes wait on it already
      */
     boolean send(int nodeId, ByteBuf payload);
+
+    /** Sends a frame in the same way on the lane of the event loop with this number, or on {@link #MAIN}. */
+    default boolean send(int nodeId, int lane, ByteBuf payload) {
+        return send(nodeId, payload);
+    }
 
     /** Bytes that wait on the link to this broker; 0 while it is down. */
     long pendingBytes(int nodeId);

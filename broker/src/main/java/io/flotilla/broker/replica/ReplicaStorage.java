@@ -156,6 +156,11 @@ public final class ReplicaStorage implements GroupStorage {
     }
 
     @Override
+    public void setDurabilityAwaited(boolean awaited) {
+        log.setDurabilityAwaited(awaited);
+    }
+
+    @Override
     public void read(long firstIndex, int maxBytes, ReadCallback callback) {
         log.readEntries(firstIndex, log.lastIndex(), maxBytes).whenComplete((result, failure) -> {
             try {

@@ -14,6 +14,7 @@ import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.remote.StoreHealth;
 import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.GroupId;
 import io.flotilla.raft.host.LearnerThrottle;
@@ -22,10 +23,10 @@ import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.host.PeerTransport;
 import io.flotilla.raft.message.MalformedMessageException;
-import io.flotilla.raft.message.RaftMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,11 +63,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final ReplicaMetrics metrics;
     private long lastBeatMs;
 
-    /** The links as groups see them. */
-    private record Transport(Peers peers) implements PeerTransport {
+    /** The links as the users of one lane see them. */
+    private record Transport(Peers peers, int lane) implements PeerTransport {
         @Override
         public boolean send(int node, ByteBuf frame) {
-            return peers.send(node, frame);
+            return peers.send(node, lane, frame);
         }
 
         @Override
@@ -104,7 +105,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         incarnations.put(nodeId, incarnation);
         this.monitorLoop = scheduler.loop(0);
         this.heartbeats = PeriodicTask.every(monitorLoop, heartbeatMs, this::beat);
-        PeerTransport transport = new Transport(peers);
+        PeerTransport transport = new Transport(peers, Peers.MAIN);
         this.monitor = new NodeMonitor(incarnation, timeoutMs, transport, allocator, this);
         this.announcer = new LeaderAnnouncer(
                 nodeId, leaders, new Outbox(transport, monitorLoop, allocator, this::framesLost), monitorLoop);
@@ -115,7 +116,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     scheduler.loop(i),
                     clock,
                     allocator,
-                    transport,
+                    new Transport(peers, i),
                     announcer,
                     mostProducers,
                     metrics,
@@ -276,51 +277,57 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
             case PeerFrame.MESSAGES -> messages(node, frame);
             case PeerFrame.HEARTBEAT -> {
                 announcer.heardFrom(node, incarnation);
-                on(monitorLoop, () -> take(node, frame, () -> monitor.receive(node, frame, nowMs())));
+                on(monitorLoop, () -> take(node, frame, beat -> monitor.receive(node, beat, nowMs())));
             }
             case PeerFrame.GROUPS -> groups(node, frame);
             case LeaderAnnouncer.FRAME, LeaderAnnouncer.REPORTS -> {
                 announcer.heardFrom(node, incarnation);
-                take(node, frame, () -> announcer.receive(node, frame));
+                take(node, frame, news -> announcer.receive(node, news));
             }
             default -> frame.release();
         }
     }
 
     private void groups(int node, ByteBuf frame) {
-        for (Shard shard : shards) {
-            ByteBuf copy = frame.retainedDuplicate();
+        Set<Shard> named = new LinkedHashSet<>();
+        take(node, frame.retainedDuplicate(), copy -> GroupHost.forEachGroup(copy, id -> named.add(shardOf(id))));
+        for (Shard shard : named) {
+            ByteBuf own = frame.retainedDuplicate();
             on(
                     shard.loop(),
-                    () -> take(node, copy, () -> shard.host().receiveGroups(node, copy, id -> shardOf(id) == shard)));
+                    () -> take(node, own, copy -> shard.host().receiveGroups(node, copy, id -> shardOf(id) == shard)));
         }
         frame.release();
     }
 
+    /** Each other loop that the frame has messages for gets one task. */
     private void messages(int node, ByteBuf frame) {
-        if (shards.size() == 1) {
-            GroupHost host = shards.get(0).host();
-            on(
-                    shards.get(0).loop(),
-                    () -> messages(node, frame, (id, message, payload) -> host.receive(node, id, message, payload)));
-        } else {
-            messages(node, frame, (id, message, payload) -> route(node, id, message, payload.retain()));
+        TaskBatch elsewhere = new TaskBatch();
+        try {
+            take(
+                    node,
+                    frame,
+                    all -> GroupHost.forEachMessage(all, (id, message, payload) -> {
+                        Shard shard = shardOf(id);
+                        if (shard.loop().inEventLoop()) {
+                            shard.host().receive(node, id, message, payload);
+                        } else {
+                            payload.retain();
+                            elsewhere.add(
+                                    shard.loop(),
+                                    () -> take(
+                                            node, payload, own -> shard.host().receive(node, id, message, own)));
+                        }
+                    }));
+        } finally {
+            elsewhere.post();
         }
     }
 
-    private void messages(int node, ByteBuf frame, GroupHost.MessageConsumer consumer) {
-        take(node, frame, () -> GroupHost.forEachMessage(frame, consumer));
-    }
-
-    private void route(int node, GroupId id, RaftMessage message, ByteBuf payload) {
-        Shard shard = shardOf(id);
-        on(shard.loop(), () -> take(node, payload, () -> shard.host().receive(node, id, message, payload)));
-    }
-
     /** Takes a frame, or a part of one, and releases it. What cannot be understood is as good as lost. */
-    private void take(int node, ByteBuf frame, Runnable taker) {
+    private void take(int node, ByteBuf frame, Consumer<ByteBuf> taker) {
         try {
-            taker.run();
+            taker.accept(frame);
         } catch (MalformedMessageException | IndexOutOfBoundsException e) {
             logThrottle.log(LOG.atWarn(), "Broker {} sent a malformed frame: {}", node, e.toString());
             framesLost(node);

@@ -233,7 +233,7 @@ class MetadataSnapshotTest {
     private static Map<String, Object> fields(Object object) {
         Map<String, Object> fields = new TreeMap<>();
         for (Field field : object.getClass().getDeclaredFields()) {
-            if (!Modifier.isStatic(field.getModifiers())) {
+            if (!Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers())) {
                 fields.put(object.getClass().getSimpleName() + "." + field.getName(), comparable(read(field, object)));
             }
         }

@@ -20,9 +20,11 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,19 +38,24 @@ class PeerLinksOverSocketsTest {
     @RegisterExtension
     final NoLeaks noLeaks = new NoLeaks();
 
-    private final Broker one = new Broker(1);
-    private final Broker two = new Broker(2);
+    private final Broker one = new Broker(1, 2);
+    private final Broker two = new Broker(2, 2);
 
     /** A broker's links and what they hear, on threads of its own. */
     private static final class Broker implements Peers.Listener {
         private final Queue<String> heard = new ConcurrentLinkedQueue<>();
         private final Queue<Integer> frames = new ConcurrentLinkedQueue<>();
-        private final NettyScheduler scheduler = new NettyScheduler(2, 2);
+        /** For each frame, the number of the loop on which it arrived. */
+        private final Queue<Integer> arrivedOn = new ConcurrentLinkedQueue<>();
+
+        private final List<Connection> accepted = new CopyOnWriteArrayList<>();
+        private final NettyScheduler scheduler;
         private final NettyNetwork network;
         private final PeerLinks links;
         private Network.Listener listener;
 
-        Broker(int nodeId) {
+        Broker(int nodeId, int loops) {
+            scheduler = new NettyScheduler(loops, 2);
             Metrics metrics = new Metrics();
             network = new NettyNetwork(scheduler, NetworkLimits.DEFAULT, metrics);
             Environment environment = new Environment(new SystemClock(), scheduler, network, null, new SystemRandom());
@@ -58,7 +65,10 @@ class PeerLinksOverSocketsTest {
 
         void listen() throws IOException {
             InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            listener = network.listen(any, MAX_REQUEST, () -> links.accept(NoRequests::new, NoRequests::new));
+            listener = network.listen(
+                    any,
+                    MAX_REQUEST,
+                    () -> links.accept(() -> new NoRequests(accepted), () -> new NoRequests(accepted)));
         }
 
         void know(int nodeId, Broker other) {
@@ -87,6 +97,7 @@ class PeerLinksOverSocketsTest {
 
         @Override
         public void frame(int nodeId, long incarnation, ByteBuf payload) {
+            arrivedOn.add(scheduler.loop(0).inEventLoop() ? 0 : 1);
             frames.add(payload.readInt());
             payload.release();
         }
@@ -98,10 +109,10 @@ class PeerLinksOverSocketsTest {
     }
 
     /** Stands for the dispatcher, which is not asked anything here. */
-    private static final class NoRequests implements ConnectionHandler {
+    private record NoRequests(List<Connection> accepted) implements ConnectionHandler {
         @Override
         public void opened(Connection connection) {
-            // Nothing to prepare.
+            accepted.add(connection);
         }
 
         @Override
@@ -119,6 +130,62 @@ class PeerLinksOverSocketsTest {
     void stop() {
         one.scheduler.close();
         two.scheduler.close();
+    }
+
+    private void link() throws IOException {
+        one.listen();
+        two.listen();
+        one.know(2, two);
+        Await.until("linked", () -> one.links.isConnected(2));
+    }
+
+    private static ByteBuf frame(int number) {
+        return PooledByteBufAllocator.DEFAULT.directBuffer().writeInt(number).writeZero(number * 13);
+    }
+
+    @Test
+    void theFramesOfALoopArriveInOrderOnTheLoopWithItsNumber() throws IOException {
+        link();
+        for (int lane : List.of(1, 0)) {
+            two.frames.clear();
+            two.arrivedOn.clear();
+            for (int i = 0; i < 500; i++) {
+                assertThat(one.links.send(2, lane, frame(i))).isTrue();
+            }
+            Await.until("all frames arrive", () -> two.frames.size() == 500);
+            assertThat(List.copyOf(two.frames)).isSorted();
+            assertThat(two.arrivedOn).containsOnly(lane);
+        }
+    }
+
+    @Test
+    void aBrokenLaneCountsForTheWholeLink() throws IOException {
+        link();
+        assertThat(two.accepted).hasSize(3);
+
+        two.accepted.get(2).close();
+
+        Await.until("linked again", () -> one.heard.size() == 3);
+        assertThat(one.heard).containsExactly("connected 2 22", "disconnected 2", "connected 2 22");
+        assertThat(two.accepted).hasSize(6);
+    }
+
+    @Test
+    void loopsBeyondTheLimitOfLanesShareTheLinksConnection() throws IOException {
+        int loops = PeerReception.MAX_LANES + 2;
+        Broker large = new Broker(3, loops);
+        try {
+            two.listen();
+            large.know(2, two);
+            Await.until("linked", () -> large.links.isConnected(2));
+            for (int lane = 0; lane < loops; lane++) {
+                assertThat(large.links.send(2, lane, frame(lane))).isTrue();
+            }
+            Await.until("all frames arrive", () -> two.frames.size() == loops);
+            assertThat(large.heard).containsExactly("connected 2 22");
+        } finally {
+            large.scheduler.close();
+        }
     }
 
     @Test

@@ -102,6 +102,8 @@ public final class ProcessCluster implements AutoCloseable {
         all.put("default.replication.factor", String.valueOf(Math.min(3, brokers.size())));
         all.put("offsets.topic.num.partitions", "5");
         all.put("group.initial.rebalance.delay.ms", "0");
+        // As in production, whatever this machine has: partitions and connections meet across threads.
+        all.put("num.network.threads", "2");
         all.putAll(extra);
         all.replaceAll((name, value) -> value.replace(ID, String.valueOf(id)));
         return all;

@@ -7,6 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Something with work for the disk, done in a {@link Flusher}'s rounds. */
 public abstract class FlushTarget {
     final AtomicBoolean dirty = new AtomicBoolean();
+    /** Whether it waits in a {@link TurnFlush}. Touched by its loop only. */
+    boolean inTurn;
 
     /**
      * Does, in order, all work queued before the call, and syncs it. Called on a background thread, never twice at a time;

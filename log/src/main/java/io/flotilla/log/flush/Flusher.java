@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,6 +51,7 @@ public final class Flusher {
     private final Consumer<LogFailure> onFence;
 
     private final ConcurrentLinkedQueue<FlushTarget> dirty = new ConcurrentLinkedQueue<>();
+    private final Map<Executor, TurnFlush> turns = new ConcurrentHashMap<>();
     /** Bytes that logs have yet to write. */
     private final AtomicLong queuedBytes = new AtomicLong();
 
@@ -98,6 +100,11 @@ public final class Flusher {
         if (enqueue(target)) {
             startRound();
         }
+    }
+
+    /** The way for an event loop to make targets dirty when its turn ends. */
+    public TurnFlush turnsOf(Executor loop) {
+        return turns.computeIfAbsent(loop, any -> new TurnFlush(this, loop));
     }
 
     /** Has the target flushed in the next round, which does not begin for it alone. Does not block. */
@@ -159,7 +166,7 @@ public final class Flusher {
         }
     }
 
-    private void startRound() {
+    void startRound() {
         awaited = true;
         if (running.compareAndSet(false, true)) {
             executor.execute(() -> work(null));

@@ -1,5 +1,6 @@
 package io.flotilla.log.flush;
 
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.redo.Debtor;
 import io.flotilla.log.redo.RedoFrame;
 import java.io.IOException;
@@ -26,6 +27,6 @@ public abstract class RedoTarget extends FlushTarget implements Debtor {
      */
     protected abstract boolean write(RedoFrame frame) throws IOException;
 
-    /** What {@link #write} has added to the frame is durable. */
-    protected abstract void redone();
+    /** What {@link #write} has added to the frame is durable. What its loop must hear goes into the batch. */
+    protected abstract void redone(TaskBatch reports);
 }

@@ -1,5 +1,6 @@
 package io.flotilla.log.flush;
 
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.redo.RedoFrame;
 import io.flotilla.log.redo.RedoJournal;
 import java.io.IOException;
@@ -22,6 +23,7 @@ final class SharedFlush {
     /** What the frame holds and is not durable yet. */
     private final List<RedoTarget> written = new ArrayList<>();
 
+    private final TaskBatch reports = new TaskBatch();
     private RedoJournal redo;
 
     /**
@@ -71,8 +73,11 @@ final class SharedFlush {
     void commit() throws IOException {
         if (!written.isEmpty()) {
             redo.commit(frame, written);
-            written.forEach(RedoTarget::redone);
+            for (int i = 0; i < written.size(); i++) {
+                written.get(i).redone(reports);
+            }
             written.clear();
+            reports.post();
         }
     }
 

@@ -2,7 +2,10 @@ package io.flotilla.log.write;
 
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.flush.RedoTarget;
+import io.flotilla.log.flush.TurnFlush;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.loop.LazyExecutor;
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.read.TailChunk;
@@ -16,6 +19,7 @@ import io.flotilla.log.write.WriteQueue.Work;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Carries out, in order and in the background, what a log's loop decided: appends, and the {@link LogSteps} that change files. Consecutive
@@ -65,10 +69,9 @@ public final class LogWriter extends RedoTarget {
     /** Why nothing more is to be written though the directory works; null as long as it is. */
     private volatile LogFailure discarded;
 
-    private final Runnable turnEnded = this::turnEnded;
-
-    /** A kick is to come; touched by the loop only. */
-    private boolean kicked;
+    private final TurnFlush turns;
+    private volatile boolean awaited = true;
+    private final BooleanSupplier isAwaited = () -> awaited;
 
     // Touched by the flushing thread only.
     private final ActiveFile file;
@@ -91,6 +94,7 @@ public final class LogWriter extends RedoTarget {
         this.flusher = flusher;
         this.loop = loop;
         this.progress = progress;
+        this.turns = flusher.turnsOf(loop);
         this.queue = new WriteQueue(flusher);
         this.file = new ActiveFile(this, files, flusher, openSegments);
         this.steps = new LogSteps(this, file, files, loop);
@@ -104,6 +108,11 @@ public final class LogWriter extends RedoTarget {
     /** With caching, the write that brings the unsynced entries to this number is synced before it is reported. Any thread. */
     public void setSyncInterval(long entries) {
         syncInterval = entries;
+    }
+
+    /** Whether reports of appends wake the loop. If not, they wait there until something else does. On the loop only. */
+    public void setAwaited(boolean awaited) {
+        this.awaited = awaited;
     }
 
     /** Also with caching, appends up to this index are reported only once they are synced. Call it before queueing the last of them. */
@@ -167,15 +176,7 @@ public final class LogWriter extends RedoTarget {
      * loop only.
      */
     public void kickAfterTurn() {
-        if (!kicked) {
-            kicked = true;
-            loop.execute(turnEnded);
-        }
-    }
-
-    private void turnEnded() {
-        kicked = false;
-        kick();
+        turns.add(this);
     }
 
     /**
@@ -342,9 +343,9 @@ public final class LogWriter extends RedoTarget {
     }
 
     @Override
-    protected void redone() {
+    protected void redone(TaskBatch reports) {
         file.addJournaled(group.bytes());
-        report(group.last(), true);
+        reports.add(loop, reportOf(group.last(), true), isAwaited);
         releaseGroup();
     }
 
@@ -386,7 +387,11 @@ public final class LogWriter extends RedoTarget {
     }
 
     private void report(Append done, boolean synced) {
-        loop.execute(() -> progress.done(done.generation(), done.lastIndex(), done.term(), synced));
+        LazyExecutor.submit(loop, reportOf(done, synced), isAwaited);
+    }
+
+    private Runnable reportOf(Append done, boolean synced) {
+        return () -> progress.done(done.generation(), done.lastIndex(), done.term(), synced);
     }
 
     /** Drops what is queued and reports the failure. Any thread. */

@@ -6,6 +6,7 @@ import io.flotilla.log.Tasks;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.redo.RedoFrame;
@@ -302,7 +303,7 @@ class FlusherTest {
         }
 
         @Override
-        protected void redone() {
+        protected void redone(TaskBatch reports) {
             inside.decrementAndGet();
         }
 

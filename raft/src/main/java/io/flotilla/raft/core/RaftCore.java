@@ -70,6 +70,11 @@ public final class RaftCore {
         return replica.log.durableIndex() < replica.log.commitIndex();
     }
 
+    /** True if this replica leads, and its own disk can complete no commit until another follower's answer has arrived. */
+    public boolean awaitsFollowers() {
+        return replication.awaitsFollowers();
+    }
+
     /** True if {@link #tick()} matters now: something is awaited that may never come. An idle group needs no ticks. */
     public boolean needsTicks() {
         return reads.isPending()

@@ -358,6 +358,18 @@ final class Replication {
         return copies >= requiredCopies;
     }
 
+    /** See {@link RaftCore#awaitsFollowers}. */
+    boolean awaitsFollowers() {
+        boolean hasVoter = false;
+        for (Progress peer : peers) {
+            if (peer.matchIndex() > log.durableIndex()) {
+                return false;
+            }
+            hasVoter |= peer.isVoter() && peer.isUp();
+        }
+        return hasVoter;
+    }
+
     /** How far this leader counts itself. */
     private long ownMatch() {
         return replica.rules.leaderMatch(log.durableIndex(), log.lastIndex());

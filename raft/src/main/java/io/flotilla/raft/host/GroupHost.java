@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -36,9 +37,6 @@ public final class GroupHost {
     private static final byte OPEN = 1;
     private static final byte OPEN_TOO = 2;
     private static final byte CLOSED = 3;
-
-    /** Groups named in one frame: bounds a frame to about 80 KB. */
-    private static final int GROUPS_PER_FRAME = 4096;
 
     /**
      * So many of the groups open elsewhere are remembered, those last heard of: some are long deleted, and what this broker is to have a
@@ -250,6 +248,14 @@ public final class GroupHost {
         }
     }
 
+    /** Calls back for each group that a frame of kind {@link PeerFrame#GROUPS} names. */
+    public static void forEachGroup(ByteBuf frame, Consumer<GroupId> consumer) {
+        frame.skipBytes(2);
+        while (frame.isReadable()) {
+            consumer.accept(GroupId.read(frame));
+        }
+    }
+
     private void isElsewhere(int node, GroupId id, boolean open) {
         NodeSet known = openElsewhere.remove(id);
         NodeSet before = known == null ? NodeSet.EMPTY : known;
@@ -365,18 +371,12 @@ public final class GroupHost {
     private void announce(RaftGroup group, byte kind, NodeSet nodes) {
         nodes.forEach(node -> {
             if (nodesUp.contains(node)) {
-                sendGroups(node, kind, List.of(group.id()));
+                outbox.announce(node, kind, group.id());
             }
         });
     }
 
     private void sendGroups(int node, byte kind, List<GroupId> ids) {
-        for (int start = 0; start < ids.size(); start += GROUPS_PER_FRAME) {
-            List<GroupId> part = ids.subList(start, Math.min(ids.size(), start + GROUPS_PER_FRAME));
-            outbox.sendFrame(node, 2 + part.size() * GroupId.BYTES, frame -> {
-                frame.writeByte(PeerFrame.GROUPS).writeByte(kind);
-                part.forEach(id -> id.write(frame));
-            });
-        }
+        ids.forEach(id -> outbox.announce(node, kind, id));
     }
 }

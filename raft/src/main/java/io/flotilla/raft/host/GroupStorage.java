@@ -55,6 +55,9 @@ public interface GroupStorage {
     /** Makes durable what has waited for others until now. */
     void flush();
 
+    /** Whether it is worth waking the loop to report that entries are durable. It is, until this says otherwise. */
+    default void setDurabilityAwaited(boolean awaited) {}
+
     /**
      * Reads whole entries from this index on: at least one, then more up to {@code maxBytes}. Answers at once when the entries
      * are in memory, later when they must come from disk.

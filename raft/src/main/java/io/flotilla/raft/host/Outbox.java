@@ -6,7 +6,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -15,7 +19,8 @@ import java.util.function.IntConsumer;
 /**
  * Collects the messages of all groups of one shard and sends, once per turn of the shard's loop, one frame per peer: a
  * thousand groups cost one write. Large payloads are passed on as they are; small ones are copied next to their header,
- * which is cheaper than another buffer. Used on the shard's loop only.
+ * which is cheaper than another buffer. Notices that groups are open or closed share a frame too, which goes first unless that would
+ * change the order of one group's messages and notices. Used on the shard's loop only.
  */
 public final class Outbox {
     /** Payloads up to this size are copied into the frame's own buffer, however large the frame is. */
@@ -29,6 +34,9 @@ public final class Outbox {
 
     /** A frame is sent before the turn ends when it has grown past this, so that peers start early on large transfers. */
     private static final int SEND_EARLY_BYTES = 1 << 20;
+
+    /** Groups named in one frame: bounds a frame to about 80 KB. */
+    private static final int GROUPS_PER_FRAME = 4096;
 
     private final PeerTransport transport;
     private final Executor loop;
@@ -52,18 +60,53 @@ public final class Outbox {
      * @param payload entries or snapshot of the message, or null; ownership passes
      */
     public void add(int node, GroupId group, RaftMessage message, ByteBuf payload) {
+        Batch batch = batchOf(node);
+        if (!batch.add(group, message, payload)) {
+            reportLost(node);
+        }
+        if (batch.bytes() >= SEND_EARLY_BYTES) {
+            sendAll(node, batch);
+        }
+        scheduleFlush();
+    }
+
+    /** Adds a group to a frame of kind {@link PeerFrame#GROUPS} for this node. Without memory for the frame, it is lost. */
+    void announce(int node, byte kind, GroupId group) {
+        Batch batch = batchOf(node);
+        if (batch.hasMessageOf(group)) {
+            sendAll(node, batch);
+        } else if (kind != batch.noticeKind || batch.notices.size() == GROUPS_PER_FRAME) {
+            sendNotices(node, batch);
+        }
+        batch.noticeKind = kind;
+        batch.notices.add(group);
+        scheduleFlush();
+    }
+
+    private Batch batchOf(int node) {
         Batch batch = batches.get(node);
         if (batch == null) {
             batch = new Batch();
             batches.put(node, batch);
         }
-        if (!batch.add(group, message, payload)) {
-            reportLost(node);
-        }
-        if (batch.bytes() >= SEND_EARLY_BYTES) {
+        return batch;
+    }
+
+    private void sendAll(int node, Batch batch) {
+        sendNotices(node, batch);
+        if (batch.bytes() > 0) {
             send(node, batch.take());
         }
-        scheduleFlush();
+    }
+
+    private void sendNotices(int node, Batch batch) {
+        if (!batch.notices.isEmpty()) {
+            send(node, 2 + batch.notices.size() * GroupId.BYTES, frame -> {
+                frame.writeByte(PeerFrame.GROUPS).writeByte(batch.noticeKind);
+                batch.notices.forEach(group -> group.write(frame));
+            });
+            batch.notices.clear();
+        }
     }
 
     /**
@@ -73,9 +116,13 @@ public final class Outbox {
      */
     public void sendFrame(int node, int bytes, Consumer<ByteBuf> writer) {
         Batch batch = batches.get(node);
-        if (batch != null && batch.bytes() > 0) {
-            send(node, batch.take());
+        if (batch != null) {
+            sendAll(node, batch);
         }
+        send(node, bytes, writer);
+    }
+
+    private void send(int node, int bytes, Consumer<ByteBuf> writer) {
         ByteBuf frame;
         try {
             frame = allocator.buffer(bytes);
@@ -103,9 +150,7 @@ public final class Outbox {
     private void flush() {
         flushScheduled = false;
         for (Map.Entry<Integer, Batch> entry : batches.entrySet()) {
-            if (entry.getValue().bytes() > 0) {
-                send(entry.getKey(), entry.getValue().take());
-            }
+            sendAll(entry.getKey(), entry.getValue());
         }
     }
 
@@ -119,14 +164,29 @@ public final class Outbox {
         loop.execute(() -> lost.accept(node));
     }
 
-    /** One frame under construction. */
+    /** The frames under construction for one node. */
     private final class Batch {
+        final List<GroupId> notices = new ArrayList<>();
+        byte noticeKind;
+        /** The groups of the messages, each in one of these two. Only a notice pays for the hashing. */
+        private final List<GroupId> unhashed = new ArrayList<>();
+
+        private Set<GroupId> hashed = Set.of();
         private CompositeByteBuf parts;
         private ByteBuf tail;
         private int bytes;
 
         int bytes() {
             return bytes;
+        }
+
+        boolean hasMessageOf(GroupId group) {
+            if (!unhashed.isEmpty()) {
+                hashed = hashed.isEmpty() ? new HashSet<>() : hashed;
+                hashed.addAll(unhashed);
+                unhashed.clear();
+            }
+            return hashed.contains(group);
         }
 
         /** Returns false, with the frame as it was, if there is no memory for the message. */
@@ -137,6 +197,7 @@ public final class Outbox {
                 openTail(MESSAGES_BYTES + (copies(payloadBytes) ? payloadBytes : 0));
                 start = tail.writerIndex();
                 write(group, message, payload, payloadBytes);
+                unhashed.add(group);
                 return true;
             } catch (OutOfMemoryError e) {
                 if (tail != null) {
@@ -200,6 +261,8 @@ public final class Outbox {
             parts = null;
             tail = null;
             bytes = 0;
+            unhashed.clear();
+            hashed = Set.of();
             return frame;
         }
     }

@@ -70,6 +70,7 @@ public final class RaftGroup {
     private NodeSet inSync = NodeSet.EMPTY;
     private long copiedIndex;
     private boolean incomplete;
+    private boolean awaitsDisk = true;
     private boolean working;
     private boolean closed;
 
@@ -387,8 +388,17 @@ public final class RaftGroup {
             storage.complete();
         }
         reportReplication();
+        // The answer that a commit still needs will wake the loop anyway.
+        setAwaitsDisk(closed || !core.awaitsFollowers());
         if (!closed && (core.needsTicks() || entries.isFlushOwed())) {
             host.needsTicks(this);
+        }
+    }
+
+    private void setAwaitsDisk(boolean awaits) {
+        if (awaitsDisk != awaits) {
+            awaitsDisk = awaits;
+            storage.setDurabilityAwaited(awaits);
         }
     }
 

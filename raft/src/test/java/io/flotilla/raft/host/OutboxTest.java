@@ -67,6 +67,45 @@ class OutboxTest {
         return found;
     }
 
+    /** What was sent, one line per frame. */
+    private List<String> frames() {
+        return sent.stream()
+                .map(frame -> {
+                    List<Integer> groups = new ArrayList<>();
+                    if (PeerFrame.kind(frame.bytes) == PeerFrame.GROUPS) {
+                        GroupHost.forEachGroup(frame.bytes.duplicate(), id -> groups.add(id.partition()));
+                        return "notice " + frame.bytes.getByte(1) + " " + groups;
+                    }
+                    GroupHost.forEachMessage(
+                            frame.bytes.duplicate(), (id, message, payload) -> groups.add(id.partition()));
+                    return "messages " + groups;
+                })
+                .toList();
+    }
+
+    @Test
+    void theNoticesOfATurnShareAFrame() {
+        for (int i = 1; i <= 3; i++) {
+            outbox.announce(2, (byte) 1, group(i));
+            outbox.add(2, group(i), notice(i), null);
+        }
+        endTurn();
+
+        assertThat(frames()).containsExactly("notice 1 [1, 2, 3]", "messages [1, 2, 3]");
+    }
+
+    /** Otherwise a peer would take a closed replica's last message for the first of the one that replaced it. */
+    @Test
+    void aGroupsMessagesAndNoticesKeepTheirOrder() {
+        outbox.add(2, group(1), notice(1), null);
+        outbox.announce(2, (byte) 3, group(1));
+        outbox.announce(2, (byte) 1, group(1));
+        outbox.add(2, group(1), notice(1), null);
+        endTurn();
+
+        assertThat(frames()).containsExactly("messages [1]", "notice 3 [1]", "notice 1 [1]", "messages [1]");
+    }
+
     @AfterEach
     void release() {
         sent.forEach(frame -> frame.bytes.release());

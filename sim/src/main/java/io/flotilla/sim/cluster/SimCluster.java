@@ -95,7 +95,9 @@ public final class SimCluster {
             Map<String, String> properties = properties(id, size, prompt, leaseMs, redoBytes, twoDirectories);
             properties.putAll(overrides);
             numberRack(properties, id);
-            SimBroker broker = new SimBroker(subnet, id, world, network, metrics, loops, properties, variant);
+            // Between brokers with equally many loops, no frame changes its loop.
+            int ownLoops = loops > 1 && id == 3 ? loops + 1 : loops;
+            SimBroker broker = new SimBroker(subnet, id, world, network, metrics, ownLoops, properties, variant);
             // Half of the disks are quick; the slowest of the others take some ten milliseconds for a sync.
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
             broker.setObjectStore(objectStore);

@@ -1,15 +1,22 @@
 package io.flotilla.sim.oracles;
 
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.sim.world.SimWorld;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks that all metadata images at one offset are equal, whether a broker replayed the whole log or loaded a snapshot. */
+/**
+ * Checks that all metadata images at one offset are equal, whether a broker replayed the whole log or loaded a snapshot,
+ * and that an image names every topic that differs from the broker's last one.
+ */
 @NullMarked
 final class ImageCheck {
     private final SimWorld world;
@@ -26,11 +33,15 @@ final class ImageCheck {
         if (lastByBroker.get(broker) == image) {
             return;
         }
-        lastByBroker.put(broker, image);
+        MetadataImage last = lastByBroker.put(broker, image);
+        if (last != null) {
+            checkChanges(broker, last, image);
+        }
         MetadataImage first = firstByOffset.computeIfAbsent(image.offset(), offset -> image);
         // By reflection, so that a new field is compared too.
         for (Field field : MetadataImage.class.getDeclaredFields()) {
-            if (!Modifier.isStatic(field.getModifiers()) && !Objects.equals(read(field, first), read(field, image))) {
+            boolean isState = !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers());
+            if (isState && !Objects.equals(read(field, first), read(field, image))) {
                 world.fail(
                         "broker %d has %s = %s in its image at offset %d; another image there has %s"
                                 .formatted(
@@ -42,6 +53,21 @@ final class ImageCheck {
                         null);
             }
         }
+    }
+
+    private void checkChanges(int broker, MetadataImage last, MetadataImage image) {
+        Set<UUID> named = image.topicsChangedSince(last);
+        Stream.concat(last.topics().stream(), image.topics().stream())
+                .map(TopicInfo::id)
+                .filter(id -> !named.contains(id))
+                .filter(id -> !Objects.equals(last.topic(id), image.topic(id))
+                        || !Objects.equals(
+                                last.mirrors().topic(id), image.mirrors().topic(id)))
+                .findFirst()
+                .ifPresent(id -> world.fail(
+                        "broker %d: topic %s changed between the images at offsets %d and %d, but is not among the changes"
+                                .formatted(broker, id, last.offset(), image.offset()),
+                        null));
     }
 
     private static Object read(Field field, MetadataImage image) {

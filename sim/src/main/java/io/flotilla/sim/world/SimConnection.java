@@ -21,7 +21,6 @@ final class SimConnection implements Connection {
 
     private final SimNetwork network;
     private final SimProcess process;
-    private final SimLoop loop;
     private final String host;
     private final ConnectionHandler handler;
     /** Arrived, and not to be delivered before reading is resumed. */
@@ -29,6 +28,7 @@ final class SimConnection implements Connection {
     /** Sent, and stuck where the way is blocked. */
     private final Queue<byte[]> stuck = new ArrayDeque<>();
 
+    private SimLoop loop;
     private SimConnection other;
     private FrameAdmission admission = (frameBytes, apiKey) -> true;
     private boolean accepted;
@@ -78,6 +78,12 @@ final class SimConnection implements Connection {
     @Override
     public EventLoop loop() {
         return loop;
+    }
+
+    /** No frame is on its way: the other end waits for the answer to the one that is being delivered. */
+    @Override
+    public void moveTo(EventLoop target) {
+        loop = (SimLoop) target;
     }
 
     @Override

@@ -26,8 +26,19 @@ final class SimLoop implements EventLoop {
     @Override
     public void execute(Runnable task) {
         if (process.isAlive()) {
+            if (!inEventLoop()) {
+                process.countHandOver(!planned);
+            }
             ready.add(task);
             wake();
+        }
+    }
+
+    @Override
+    public void executeLazily(Runnable task) {
+        if (process.isAlive()) {
+            process.countHandOver(false);
+            ready.add(task);
         }
     }
 

@@ -35,6 +35,8 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
 
     private Runnable observer = () -> {};
     private SimLoop lastLoop;
+    private long handOvers;
+    private long wakeUps;
 
     /** How much faster than true time this machine's clock runs: 0.001 for a millisecond per second. */
     private double drift;
@@ -137,6 +139,21 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
     /** The loop whose turn was the last event of this process, or null. Only its replicas can have changed. */
     public EventLoop lastLoop() {
         return lastLoop;
+    }
+
+    void countHandOver(boolean wakesLoop) {
+        handOvers++;
+        wakeUps += wakesLoop ? 1 : 0;
+    }
+
+    /** The tasks that its loops have got from other threads. */
+    public long handOvers() {
+        return handOvers;
+    }
+
+    /** Those of the {@link #handOvers} that woke a loop. */
+    public long wakeUps() {
+        return wakeUps;
     }
 
     // ---- time

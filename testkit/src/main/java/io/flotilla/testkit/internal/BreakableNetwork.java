@@ -164,6 +164,11 @@ final class BreakableNetwork implements Network {
         }
 
         @Override
+        public void moveTo(EventLoop loop) {
+            real.moveTo(loop);
+        }
+
+        @Override
         public ByteBufAllocator allocator() {
             return real.allocator();
         }

@@ -22,6 +22,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
 import io.flotilla.broker.validation.CheckedAppends;
 import io.flotilla.broker.validation.RecordChecker;
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
 /**
@@ -81,6 +83,17 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             throw new ApiException(ErrorCode.INVALID_REQUIRED_ACKS, "acks is " + request.acks() + ", not -1, 0 or 1");
         }
         Answers answers = new Answers(context, request);
+        try {
+            produce(context, request, answers);
+        } finally {
+            answers.isDispatched = true;
+            answers.elsewhere.post();
+        }
+        answers.completeIfEmpty();
+        return answers.future;
+    }
+
+    private void produce(RequestContext context, ProduceRequest request, Answers answers) {
         MetadataImage image = partitions.image();
         long deadline = clock.nanoTime() + request.timeoutMs() * 1_000_000L;
         int slot = 0;
@@ -109,8 +122,6 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                 produce(context, info, partition, found, deadline, slot++, answers);
             }
         }
-        answers.completeIfEmpty();
-        return answers.future;
     }
 
     private void produce(
@@ -150,8 +161,12 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             append(topic, found, batch, deadlineNanos, slot, answers);
             return;
         }
-        LongConsumer accepted = waitedNanos -> Steps.take(
-                answers.future, () -> append(topic, found, batch, deadlineNanos + waitedNanos, slot, answers));
+        LongConsumer accepted = waitedNanos -> Steps.take(answers.future, () -> {
+            append(topic, found, batch, deadlineNanos + waitedNanos, slot, answers);
+            if (answers.isDispatched) {
+                answers.elsewhere.post();
+            }
+        });
         checks.submit(
                 context,
                 new CheckedAppends.Append(
@@ -176,15 +191,16 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     answers.context.apiVersion(),
                     acks,
                     deadlineNanos,
-                    result -> answers.setLater(slot, found.id(), result));
-            replica.loop().execute(() -> Steps.take(answers.future, () -> transactions.produce(replica, append)));
+                    result -> answers.set(slot, found.id(), result));
+            answers.elsewhere.add(
+                    replica.loop(), () -> Steps.take(answers.future, () -> transactions.produce(replica, append)));
         } else if (replica.loop().inEventLoop()) {
-            replica.writes().produce(batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result));
+            replica.writes().produce(batch, acks, deadlineNanos, result -> answers.set(slot, found.id(), result));
         } else {
-            replica.loop()
-                    .execute(() -> Steps.take(answers.future, () -> replica.writes()
-                            .produce(
-                                    batch, acks, deadlineNanos, result -> answers.setLater(slot, found.id(), result))));
+            answers.elsewhere.add(
+                    replica.loop(),
+                    () -> Steps.take(answers.future, () -> replica.writes()
+                            .produce(batch, acks, deadlineNanos, result -> answers.set(slot, found.id(), result))));
         }
     }
 
@@ -272,14 +288,19 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         return answers.response();
     }
 
-    /** Gathers the partitions' results on the connection's loop, and answers when all are there. */
+    /** Gathers the partitions' results from any loop. Only the last one costs a task on the connection's loop, which answers. */
     private final class Answers {
         private final RequestContext context;
         private final ProduceRequest request;
         private final ProduceResult[] results;
         private final PartitionId[] ids;
         private final CompletableFuture<ProduceResponse> future = new CompletableFuture<>();
-        private int missing;
+        /** Appends for other loops, until they are handed over. On the connection's loop. */
+        private final TaskBatch elsewhere = new TaskBatch();
+        /** Whether {@link #elsewhere} was posted, so that a batch that waited for validation must go alone. */
+        private boolean isDispatched;
+        /** Counting down also publishes a result to the loop that sees zero. */
+        private final AtomicInteger missing;
 
         Answers(RequestContext context, ProduceRequest request) {
             this.context = context;
@@ -290,22 +311,19 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             }
             this.results = new ProduceResult[count];
             this.ids = new PartitionId[count];
-            this.missing = count;
-        }
-
-        void setLater(int slot, PartitionId id, ProduceResult result) {
-            if (context.loop().inEventLoop()) {
-                set(slot, id, result);
-            } else {
-                context.loop().execute(() -> Steps.take(future, () -> set(slot, id, result)));
-            }
+            this.missing = new AtomicInteger(count);
         }
 
         void set(int slot, PartitionId id, ProduceResult result) {
             results[slot] = result;
             ids[slot] = id;
-            if (--missing == 0) {
+            if (missing.decrementAndGet() != 0) {
+                return;
+            }
+            if (context.loop().inEventLoop()) {
                 complete();
+            } else {
+                context.loop().execute(() -> Steps.take(future, this::complete));
             }
         }
 

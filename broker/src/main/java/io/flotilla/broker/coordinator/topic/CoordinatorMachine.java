@@ -2,18 +2,13 @@ package io.flotilla.broker.coordinator.topic;
 
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
-import io.flotilla.broker.metadata.MetadataImage;
 import java.util.Map;
 import java.util.UUID;
 
 /** The state machine of one partition of an internal topic. */
 public interface CoordinatorMachine extends StateMachine {
-    /**
-     * Reacts to a new metadata image. Only a loaded machine gets this call.
-     *
-     * @param deletedTopics the names and ids of the topics that the previous image had and this one lacks
-     */
-    default Outcome<?> metadataChanged(MetadataImage image, Map<String, UUID> deletedTopics) {
+    /** Takes the names and ids of the topics that the previous metadata image had and the new one lacks; at least one. */
+    default Outcome<?> topicsDeleted(Map<String, UUID> topics) {
         return Outcome.read(null);
     }
 }

@@ -270,11 +270,9 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
             return;
         }
         Map<String, UUID> deleted = new LinkedHashMap<>();
-        for (TopicInfo topic : before.topics()) {
-            if (image.topic(topic.id()) == null) {
-                deleted.put(topic.name(), topic.id());
-            }
+        image.topicsGoneSince(before).forEach(topic -> deleted.put(topic.name(), topic.id()));
+        if (!deleted.isEmpty()) {
+            slots.values().forEach(slot -> slot.host().execute(machine -> machine.topicsDeleted(deleted)));
         }
-        slots.values().forEach(slot -> slot.host().execute(machine -> machine.metadataChanged(image, deleted)));
     }
 }

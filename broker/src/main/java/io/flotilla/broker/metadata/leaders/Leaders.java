@@ -1,6 +1,7 @@
 package io.flotilla.broker.metadata.leaders;
 
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.quorum.NodeSet;
 import java.util.Set;
@@ -14,6 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * dies: {@link Liveness} tells that, and the next leader's announcement replaces it. Thread-safe.
  */
 public final class Leaders implements LeaderTable {
+    /** The partitions that a deletion may visit, on average, in search of late announcements. */
+    private static final int SWEPT_PER_DELETION = 1_000;
+
     private final ConcurrentHashMap<PartitionId, Leadership> leaders = new ConcurrentHashMap<>();
     /** Only partitions that have offline replicas. */
     private final ConcurrentHashMap<PartitionId, NodeSet> offline = new ConcurrentHashMap<>();
@@ -21,6 +25,7 @@ public final class Leaders implements LeaderTable {
     private final Set<UUID> newTopics = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong announcements = new AtomicLong();
+    private long unsweptDeletions;
 
     /**
      * The newest known term of a partition.
@@ -117,12 +122,24 @@ public final class Leaders implements LeaderTable {
     }
 
     /**
-     * Forgets the partitions of deleted topics if there are more than there were: also those deleted before, of which an
-     * announcement came late. What metadata does not know stays: an announcement may be faster than the metadata that makes the
+     * Forgets the partitions of deleted topics; from time to time also those deleted before, of which an
+     * announcement came late. For one thread. What metadata does not know stays: an announcement may be faster than the metadata that makes the
      * topic.
      */
     public void forgetDeleted(MetadataImage before, MetadataImage after) {
-        if (before.lastDeletion() < after.lastDeletion()) {
+        if (before.lastDeletion() >= after.lastDeletion()) {
+            return;
+        }
+        for (TopicInfo topic : after.topicsGoneSince(before)) {
+            newTopics.remove(topic.id());
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                PartitionId id = new PartitionId(topic.id(), partition);
+                leaders.remove(id);
+                offline.remove(id);
+            }
+        }
+        if (++unsweptDeletions * SWEPT_PER_DELETION >= leaders.size()) {
+            unsweptDeletions = 0;
             leaders.keySet().removeIf(partition -> after.isDeleted(partition.topicId()));
             offline.keySet().removeIf(partition -> after.isDeleted(partition.topicId()));
             newTopics.removeIf(after::isDeleted);

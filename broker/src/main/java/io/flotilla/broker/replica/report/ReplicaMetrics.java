@@ -20,6 +20,8 @@ public final class ReplicaMetrics {
     /** Outlives the replicas, so that a topic's counters do not fall when a partition moves away. */
     private final Map<UUID, TopicTraffic> topics = new ConcurrentHashMap<>();
 
+    private long lastDeletion = -1;
+
     public ReplicaMetrics(Metrics metrics) {
         this.commits = metrics.commits;
         this.elections = metrics.counter("flotilla_elections_won", "Elections that replicas on this broker won");
@@ -39,8 +41,11 @@ public final class ReplicaMetrics {
         return topics.values().stream().mapToLong(counter).sum();
     }
 
-    /** Drops the counters of deleted topics. */
+    /** Drops the counters of deleted topics. For one thread. */
     public void forgetDeleted(MetadataImage image) {
-        topics.keySet().removeIf(image::isDeleted);
+        if (lastDeletion != image.lastDeletion()) {
+            lastDeletion = image.lastDeletion();
+            topics.keySet().removeIf(image::isDeleted);
+        }
     }
 }

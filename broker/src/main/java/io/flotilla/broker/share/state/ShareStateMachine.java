@@ -6,7 +6,6 @@ import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -167,10 +166,8 @@ public final class ShareStateMachine implements CoordinatorMachine {
     }
 
     @Override
-    public Outcome<?> metadataChanged(MetadataImage image, Map<String, UUID> deletedTopics) {
-        return deletedTopics.isEmpty()
-                ? Outcome.read(null)
-                : forgetTopics(new HashSet<>(deletedTopics.values())::contains);
+    public Outcome<?> topicsDeleted(Map<String, UUID> topics) {
+        return forgetTopics(new HashSet<>(topics.values())::contains);
     }
 
     private Outcome<?> forgetTopics(Predicate<UUID> topics) {

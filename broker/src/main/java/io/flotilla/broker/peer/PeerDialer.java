@@ -1,0 +1,47 @@
+package io.flotilla.broker.peer;
+
+import io.flotilla.broker.env.Connection;
+import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.TlsContext;
+import io.flotilla.wire.message.PeerHelloRequest;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Opens connections to one other broker, and starts their handshakes. Any thread.
+ *
+ * @param identity this broker's
+ * @param nodeId the other broker's
+ */
+@NullMarked
+record PeerDialer(
+        PeerIdentity identity, PeerSecurity security, int nodeId, InetSocketAddress address, Environment environment) {
+    /** The other broker in log lines. */
+    String name() {
+        return "broker " + nodeId + " at " + address.getHostString() + ":" + address.getPort();
+    }
+
+    void dial(EventLoop loop, ConnectionHandler handler) {
+        TlsContext tls = security.tls().to(nodeId);
+        if (tls == null) {
+            environment.network().connect(address, PeerLink.MAX_FRAME_BYTES, loop, handler);
+        } else {
+            environment.network().connect(address, PeerLink.MAX_FRAME_BYTES, tls, loop, handler);
+        }
+    }
+
+    PeerLogin newLogin(Connection connection) {
+        return new PeerLogin(security, connection, environment.random());
+    }
+
+    /** The next handshake of a connection. */
+    PeerHelloRequest.Builder hello(PeerLogin login) {
+        return login.addTo(PeerHelloRequest.builder())
+                .clusterId(identity.clusterId().get())
+                .nodeId(identity.nodeId())
+                .incarnation(identity.incarnation())
+                .calledId(nodeId);
+    }
+}
