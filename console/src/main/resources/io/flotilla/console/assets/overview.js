@@ -46,7 +46,7 @@ function create(chart) {
   return new uPlot({
     width: element.clientWidth,
     height: HEIGHT,
-    padding: [8, 22, 0, 0],
+    padding: [8, 28, 0, 0],
     cursor: {y: false, drag: {x: false}, sync: {key: "traffic"}},
     legend: {markers: {width: 0, fill: (plot, i) => plot.series[i].stroke?.(plot, i)}},
     scales: {
