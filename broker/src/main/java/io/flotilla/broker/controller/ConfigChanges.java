@@ -137,7 +137,7 @@ final class ConfigChanges {
                             .forEach(name -> Refusal.unlessFormat(name, 4, state.features));
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
-                default -> ConfigRules.checkBroker(after);
+                default -> ConfigRules.checkBroker(before, after);
             }
             ProtectionRules.check(after, state.features);
             NewSettings added = new NewSettings(resource, before, after);

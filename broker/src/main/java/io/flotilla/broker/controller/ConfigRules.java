@@ -39,9 +39,13 @@ final class ConfigRules {
     }
 
     /** Checks everything that is to be set on brokers; see {@link #checkTopic}. */
-    static void checkBroker(SortedMap<String, String> configs) {
+    static void checkBroker(SortedMap<String, String> before, SortedMap<String, String> configs) {
         configs.forEach((name, value) -> {
             Property<?> property = brokerProperty(name);
+            if (property.perListener() && value != null && value.equals(before.get(name))) {
+                // Older releases stored sasl.kerberos.* settings. Listeners ignore them, and they must block no change.
+                return;
+            }
             parse(property, value);
             if (!BrokerSettings.isAlterable(property)) {
                 throw new Refusal(

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The value of {@code sasl.kerberos.principal.to.local.rules}: turns a Kerberos principal into a user name. Immutable. */
 @NullMarked
 public final class KerberosRules {
-    public static final String SYNTAX = "DEFAULT or RULE:[n:format](pattern)s/from/to/[g][/L or /U], comma-separated";
+    public static final String SYNTAX =
+            "DEFAULT or RULE:[n:format] with an optional (pattern), s/from/to/[g] and /L or /U, comma-separated";
 
     private static final Pattern RULE = Pattern.compile("RULE:\\[(?<count>\\d{1,9}):(?<format>[^]]*)]"
             + "(?:\\((?<filter>[^)]*)\\))?(?:s/(?<from>[^/]*)/(?<to>[^/]*)/(?<all>g)?)?/?(?<case>[LU]?)");
