@@ -2,6 +2,7 @@
 @import io.flotilla.broker.security.acl.Operation
 @import gg.jte.Content
 @import io.flotilla.client.groups.Group
+@import io.flotilla.client.groups.GroupType
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Group group
@@ -17,6 +18,7 @@
   <nav class="tabs" aria-label="This group">
     @template.ui.tab(visit = visit, href = "/group" + query, label = "Offsets")
     @template.ui.tab(visit = visit, href = "/group/members" + query, label = "Members")
+    @if(group.type() == GroupType.STREAMS)@template.ui.tab(visit = visit, href = "/group/topology" + query, label = "Topology")@endif
     @if(!visit.readOnly())
       @if(group.readsPartitions() && visit.may().onGroup(Operation.READ, group.id()))@template.ui.tab(visit = visit, href = "/group/seek" + query, label = "Seek")@endif
       @if(visit.may().onGroup(Operation.DELETE, group.id()))@template.ui.tab(visit = visit, href = "/group/delete" + query, label = "Delete")@endif

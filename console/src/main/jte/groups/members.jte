@@ -15,7 +15,12 @@
             <td class="wrap"><bdi>${member.clientId()}</bdi> @if(member.instanceId() != null)<span class="muted">instance <bdi>${member.instanceId()}</bdi></span>@endif</td>
             <td class="wide-only">${GroupPages.host(member)}</td>
             <td class="wrap wide-only mono muted">${member.id()}</td>
-            <td class="wrap">@template.ui.partitions(visit = visit, partitions = member.assignment())</td>
+            <td class="wrap">
+              @template.ui.partitions(visit = visit, partitions = member.assignment())
+              @for(Group.Warmup warmup : member.warmups())
+                <div class="muted">warms up task <bdi>${warmup.task()}</bdi>@if(warmup.lag() != null), ${Formats.number(warmup.lag())} behind@endif</div>
+              @endfor
+            </td>
           </tr>
         @endfor
         </tbody>

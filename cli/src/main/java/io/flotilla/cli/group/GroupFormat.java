@@ -19,6 +19,11 @@ record GroupFormat(Group group, List<BlockedQueue> blocked) {
                 group.id(), group.state(), group.members().size(), type);
         Listing listing = members || !group.readsPartitions() ? members() : offsets();
         listing.print(out, false);
+        Listing warmups = warmups();
+        if (!warmups.rows().isEmpty()) {
+            out.printf("%nWarm-up tasks, which move to these members once they have caught up:%n");
+            warmups.print(out, false);
+        }
         blocked.forEach(queue -> out.printf("%s is blocked: %s%n", queue.partition(), queue.cause()));
     }
 
@@ -50,7 +55,16 @@ record GroupFormat(Group group, List<BlockedQueue> blocked) {
                 "lag", group.lag(),
                 "members", members.rows(),
                 "partitions", partitions.rows(),
-                "blocked", causes.rows()));
+                "blocked", causes.rows(),
+                "warmups", warmups().rows()));
+    }
+
+    private Listing warmups() {
+        Listing listing = new Listing("task", "lag", "member", "host");
+        for (Group.Member member : group.members()) {
+            member.warmups().forEach(warmup -> listing.row(warmup.task(), warmup.lag(), member.id(), member.host()));
+        }
+        return listing;
     }
 
     private Listing members() {

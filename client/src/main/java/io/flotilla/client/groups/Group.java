@@ -21,9 +21,27 @@ public record Group(
      *
      * @param instanceId its {@code group.instance.id}, if it is static
      * @param assignment its partitions; for a streams group, the inputs of its active tasks
+     * @param warmups the tasks of a streams group that will move to it once it has their state
      */
     public record Member(
-            String id, @Nullable String instanceId, String clientId, String host, List<TopicPartition> assignment) {}
+            String id,
+            @Nullable String instanceId,
+            String clientId,
+            String host,
+            List<TopicPartition> assignment,
+            List<Warmup> warmups) {
+        Member(String id, @Nullable String instanceId, String clientId, String host, List<TopicPartition> assignment) {
+            this(id, instanceId, clientId, host, assignment, List.of());
+        }
+    }
+
+    /**
+     * A warm-up task.
+     *
+     * @param task as Kafka Streams names it, such as {@code 1_0}
+     * @param lag the offsets of its changelogs that the member lacked at its last report; null if it has not said
+     */
+    public record Warmup(String task, @Nullable Long lag) {}
 
     /**
      * How far the group is in one partition. A figure is null where it is unknown.

@@ -14,7 +14,9 @@ import io.flotilla.wire.message.ShareGroupDescribeRequest;
 import io.flotilla.wire.message.ShareGroupDescribeResponse;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeResponse;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +133,35 @@ record Memberships(KafkaClient client, int coordinator) {
                         .flatMap(topic -> TopicPartition.all(topic, tasks.partitions())))
                 .sorted()
                 .toList();
-        return new Member(member.memberId(), member.instanceId(), member.clientId(), member.clientHost(), assignment);
+        return new Member(
+                member.memberId(),
+                member.instanceId(),
+                member.clientId(),
+                member.clientHost(),
+                assignment,
+                warmups(member));
+    }
+
+    private static List<Group.Warmup> warmups(StreamsGroupDescribeResponse.Member member) {
+        Map<String, Long> offsets = byTask(member.taskOffsets());
+        Map<String, Long> ends = byTask(member.taskEndOffsets());
+        return member.assignment().warmupTasks().stream()
+                .flatMap(tasks -> tasks.partitions().stream().map(partition -> tasks.subtopologyId() + "_" + partition))
+                .map(task -> {
+                    Long offset = offsets.get(task);
+                    Long end = ends.get(task);
+                    return new Group.Warmup(task, offset == null || end == null ? null : Math.max(0, end - offset));
+                })
+                .toList();
+    }
+
+    /** Leaves out the sums that a member marks as unknown. */
+    private static Map<String, Long> byTask(List<StreamsGroupDescribeResponse.TaskOffset> sums) {
+        Map<String, Long> known = new HashMap<>();
+        sums.stream()
+                .filter(sum -> sum.offset() >= 0 && sum.offset() < Long.MAX_VALUE)
+                .forEach(sum -> known.put(sum.subtopologyId() + "_" + sum.partition(), sum.offset()));
+        return known;
     }
 
     /** The topics that the tasks of a subtopology read. */

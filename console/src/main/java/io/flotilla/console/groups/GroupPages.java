@@ -2,8 +2,10 @@ package io.flotilla.console.groups;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Groups.Listed;
+import io.flotilla.client.groups.ProcessorGraph;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Paging;
@@ -30,10 +32,14 @@ public final class GroupPages {
     /** One group with its recent lag. */
     public record Details(Group group, Trend trend) {}
 
+    /** One group with its processors, of which only a streams group has any. */
+    public record Topology(Group group, ProcessorGraph graph) {}
+
     public static void addTo(Router router) {
         router.get("/groups", GroupPages::list);
         router.get("/group", visit -> visit.page("groups/offsets", details(visit)));
         router.get("/group/members", visit -> visit.page("groups/members", find(visit)));
+        router.get("/group/topology", visit -> visit.page("groups/topology", topology(visit)));
         router.get("/group/delete", visit -> visit.page("groups/delete", find(visit)));
         router.post("/group/delete", GroupPages::delete);
         SeekForm.addTo(router);
@@ -88,6 +94,15 @@ public final class GroupPages {
     private static Details details(Visit visit) {
         Group group = find(visit);
         return new Details(group, LagHistory.observe(visit, group));
+    }
+
+    private static Topology topology(Visit visit) {
+        Group group = find(visit);
+        return new Topology(
+                group,
+                group.type() == GroupType.STREAMS
+                        ? ProcessorGraph.of(visit.client(), group.id())
+                        : new ProcessorGraph(List.of(), false));
     }
 
     private static Response delete(Visit visit) {

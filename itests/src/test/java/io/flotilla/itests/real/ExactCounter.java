@@ -47,6 +47,19 @@ final class ExactCounter implements AutoCloseable {
                         state.getFileName() + ".invalid:80"));
     }
 
+    /** Starts an instance of a streams group with the tag {@code zone}. A paused one neither restores nor processes. */
+    static ExactCounter inZone(
+            String bootstrap, String input, String output, String name, String zone, boolean paused) {
+        Map<String, String> settings = Map.of(
+                StreamsConfig.GROUP_PROTOCOL_CONFIG,
+                "streams",
+                StreamsConfig.CLIENT_ID_CONFIG,
+                name,
+                StreamsConfig.clientTagPrefix("zone"),
+                zone);
+        return new ExactCounter(bootstrap, input, output, TestDirectory.empty("streams-" + name), settings, paused);
+    }
+
     /** Runs {@link #inStreamsGroup} with these arguments until it fails or is killed. */
     public static void main(String[] arguments) {
         Throwable failure = inStreamsGroup(arguments[0], arguments[1], arguments[2], Path.of(arguments[3]))
@@ -57,6 +70,11 @@ final class ExactCounter implements AutoCloseable {
     }
 
     private ExactCounter(String bootstrap, String input, String output, Path state, Map<String, String> more) {
+        this(bootstrap, input, output, state, more, false);
+    }
+
+    private ExactCounter(
+            String bootstrap, String input, String output, Path state, Map<String, String> more, boolean paused) {
         Properties settings = new Properties();
         settings.putAll(more);
         settings.put(StreamsConfig.APPLICATION_ID_CONFIG, output);
@@ -81,7 +99,14 @@ final class ExactCounter implements AutoCloseable {
             failure.complete(e);
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });
+        if (paused) {
+            application.pause();
+        }
         application.start();
+    }
+
+    void resume() {
+        application.resume();
     }
 
     /** Fails unless the output has one record for each input record, and each key's counts are 1, 2, 3 and so on. */

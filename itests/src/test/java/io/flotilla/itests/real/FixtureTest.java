@@ -37,6 +37,9 @@ final class FixtureTest {
             cluster.awaitReady();
             Clients clients = new Clients(cluster.bootstrap());
 
+            if (formatVersion >= StreamsFixture.SINCE_FORMAT) {
+                new StreamsFixture(clients).assertWhole();
+            }
             new Fixture(clients).assertWhole();
             if (hasFeatures) {
                 new FeatureFixture(clients).assertWhole();

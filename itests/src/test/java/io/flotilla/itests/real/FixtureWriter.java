@@ -60,6 +60,8 @@ final class FixtureWriter {
             if (commit == null) {
                 mirrors.writeSecondHalf(source);
                 mirrors.assertWhole();
+                new StreamsFixture(clients).write();
+                new StreamsFixture(clients).assertWhole();
             }
             assertThat(cluster.stop(1)).isZero();
             cluster.assertLogsClean();

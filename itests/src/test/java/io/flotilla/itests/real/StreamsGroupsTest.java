@@ -183,7 +183,7 @@ final class StreamsGroupsTest {
                 clients.bootstrap(), input(app), app, TestDirectory.empty("streams-" + name));
     }
 
-    private static void awaitExactOutput(CommittedReader reader, String app, int records, ExactCounter... instances)
+    static void awaitExactOutput(CommittedReader reader, String app, int records, ExactCounter... instances)
             throws Exception {
         Await.until(
                 PATIENCE,

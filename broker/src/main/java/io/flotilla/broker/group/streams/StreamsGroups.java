@@ -148,9 +148,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
         var description =
                 Descriptions.of(group, notes.peek(groupId).lags, image).groupState(state(groupId));
         if (withGraph) {
-            // Clients name internal topics without the application's prefix, and no ACL covers such a name.
-            Descriptions.addGraph(
-                    description, group.state(), topic -> image.topic(topic) != null && !mayDescribe.test(topic));
+            Descriptions.addGraph(description, group.state(), mayDescribe.negate());
         }
         return Outcome.read(description);
     }

@@ -77,14 +77,13 @@ class TopologyUploadsTest {
 
     @Test
     void aDescriptionThatNamesAHiddenTopicIsWithheld() {
-        bed.createTopic("secret", 1);
         a.heartbeat();
         a.upload(writingTo("secret"));
         var group = bed.describe(true, topic -> !topic.equals("secret"));
         assertThat(group.topologyDescription()).isNull();
         assertThat(group.topologyDescriptionStatus()).isEqualTo((byte) 2);
 
-        a.upload(writingTo("unprefixed-repartition"));
+        a.upload(writingTo("log"));
         assertThat(bed.describe(true, List.of("in", "log")::contains).topologyDescriptionStatus())
                 .isEqualTo((byte) 3);
     }

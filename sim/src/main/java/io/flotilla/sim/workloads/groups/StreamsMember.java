@@ -19,12 +19,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * A member of a streams group (KIP-1071). It commits for its active tasks before each heartbeat and takes its time to give tasks up. Now
- * and then it leaves, or stalls beyond its session and goes on as a zombie.
+ * and then it leaves, or stalls beyond its session and goes on as a zombie. It reports the progress of its warm-ups, except in
+ * some lives.
  */
 @NullMarked
 final class StreamsMember {
@@ -36,6 +38,10 @@ final class StreamsMember {
     /** The last version with topic names. */
     private static final int COMMIT_VERSION = 9;
 
+    private static final int SILENT_ONE_IN = 4;
+    /** Where the member claims that each changelog ends. */
+    private static final long END = 1_000;
+
     private final SimClient client;
     private final String processId;
     private final StreamsWorkload.Sources sources;
@@ -45,7 +51,9 @@ final class StreamsMember {
 
     private final Map<Partition, Ownership.Holding> active = new TreeMap<>();
     private Set<Partition> standby = Set.of();
-    /** The coordinator's latest word, which {@link #active} and {@link #standby} follow. */
+    /** How far each warm-up has come. */
+    private final Map<Partition, Long> warmup = new TreeMap<>();
+    /** The coordinator's latest word, which the three above follow. */
     private Assignment assignment = Assignment.NONE;
     /** Whether the coordinator knows the tasks that this member has, and no response was lost since. */
     private boolean reported;
@@ -53,10 +61,11 @@ final class StreamsMember {
     private int lives;
     private int epoch;
     private boolean calm;
+    private boolean silent;
     private String status = "no response yet";
 
-    private record Assignment(Set<Partition> active, Set<Partition> standby, int epoch) {
-        static final Assignment NONE = new Assignment(Set.of(), Set.of(), 0);
+    private record Assignment(Set<Partition> active, Set<Partition> standby, Set<Partition> warmup, int epoch) {
+        static final Assignment NONE = new Assignment(Set.of(), Set.of(), Set.of(), 0);
     }
 
     StreamsMember(
@@ -95,9 +104,13 @@ final class StreamsMember {
         return standby.contains(task);
     }
 
+    boolean warmsUp() {
+        return !assignment.warmup().isEmpty();
+    }
+
     String describe() {
-        return "%s in epoch %d runs %s and stands by for %s (%s; %s)"
-                .formatted(memberId(), epoch, active.keySet(), standby, status, coordinator.trouble());
+        return "%s in epoch %d runs %s, stands by for %s and warms up %s (%s; %s)"
+                .formatted(memberId(), epoch, active.keySet(), standby, warmup, status, coordinator.trouble());
     }
 
     private String memberId() {
@@ -159,14 +172,25 @@ final class StreamsMember {
                     .topology(topology());
         }
         if (!reported) {
-            request.activeTasks(ids(active.keySet())).standbyTasks(ids(standby)).warmupTasks(List.of());
+            request.activeTasks(ids(active.keySet())).standbyTasks(ids(standby)).warmupTasks(ids(warmup.keySet()));
+        }
+        if (!silent) {
+            warmup.replaceAll((task, offset) -> Math.min(END, offset + random.nextLong(END)));
+            request.taskOffsets(sums(offset -> offset)).taskEndOffsets(sums(offset -> END));
         }
         coordinator.call(
                 request.build(),
-                0,
+                1,
                 StreamsGroupHeartbeatResponse.class,
                 StreamsGroupHeartbeatResponse::errorCode,
                 this::answered);
+    }
+
+    private List<StreamsGroupHeartbeatRequest.TaskOffset> sums(LongUnaryOperator ofOffset) {
+        return warmup.entrySet().stream()
+                .map(task -> new StreamsGroupHeartbeatRequest.TaskOffset(
+                        task.getKey().topic(), task.getKey().number(), ofOffset.applyAsLong(task.getValue())))
+                .toList();
     }
 
     private StreamsGroupHeartbeatRequest.Builder request(int memberEpoch) {
@@ -177,14 +201,16 @@ final class StreamsMember {
     }
 
     private StreamsGroupHeartbeatRequest.Topology topology() {
-        var changelog = new StreamsGroupHeartbeatRequest.TopicInfo(
+        var empty = new StreamsGroupHeartbeatRequest.TopicInfo(
                 StreamsWorkload.GROUP + "-changelog", 0, (short) 0, List.of());
+        // The source is a changelog too, as for a table, so the tasks have state to restore.
+        var source = new StreamsGroupHeartbeatRequest.TopicInfo(sources.stateful(), 0, (short) 0, List.of());
         return new StreamsGroupHeartbeatRequest.Topology(
                 0,
                 List.of(
                         reading(sources.stateless()).build(),
                         reading(sources.stateful())
-                                .stateChangelogTopics(List.of(changelog))
+                                .stateChangelogTopics(List.of(empty, source))
                                 .build()));
     }
 
@@ -217,13 +243,18 @@ final class StreamsMember {
             return;
         }
         assignment = new Assignment(
-                tasks(response.activeTasks()), tasks(Objects.requireNonNull(response.standbyTasks())), epoch);
+                tasks(response.activeTasks()),
+                tasks(Objects.requireNonNull(response.standbyTasks())),
+                tasks(Objects.requireNonNull(response.warmupTasks())),
+                epoch);
         client.after(1 + random.nextInt(BACKOFF_MS), this::step);
     }
 
     /** Runs only between heartbeats, so that each reports what the member really has. */
     private void reconcile() {
-        if (active.keySet().equals(assignment.active()) && standby.equals(assignment.standby())) {
+        if (active.keySet().equals(assignment.active())
+                && standby.equals(assignment.standby())
+                && warmup.keySet().equals(assignment.warmup())) {
             return;
         }
         if (calm || random.nextBoolean()) {
@@ -233,6 +264,8 @@ final class StreamsMember {
                 active.computeIfAbsent(task, key -> ownership.take(client.name(), key, assignment.epoch()));
             }
             standby = assignment.standby();
+            warmup.keySet().retainAll(assignment.warmup());
+            assignment.warmup().forEach(task -> warmup.putIfAbsent(task, 0L));
         }
     }
 
@@ -247,6 +280,7 @@ final class StreamsMember {
     private void giveUpAll() {
         keepOnly(Set.of());
         standby = Set.of();
+        warmup.clear();
         assignment = Assignment.NONE;
         reported = false;
         epoch = 0;
@@ -261,6 +295,7 @@ final class StreamsMember {
                 StreamsGroupHeartbeatResponse::errorCode,
                 answer -> client.after(random.nextInt(2_000), this::step));
         lives++;
+        silent = random.nextInt(SILENT_ONE_IN) == 0;
     }
 
     private static List<StreamsGroupHeartbeatRequest.TaskIds> ids(Collection<Partition> tasks) {

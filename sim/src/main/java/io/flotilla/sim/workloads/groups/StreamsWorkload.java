@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A streams group whose members come and go; two of the three share a process. {@link Ownership} checks that no active task has two
- * owners. In the end all members have one epoch, each task is active in one, and each stateful task has a standby in another process.
+ * owners. In the end all members have one epoch, no warm-up is left, each task is active in one, and each stateful task has a standby in another process.
  */
 @NullMarked
 public final class StreamsWorkload implements Workload {
@@ -27,6 +27,8 @@ public final class StreamsWorkload implements Workload {
             "group.streams.heartbeat.interval.ms", "400",
             "group.streams.assignment.interval.ms", "300",
             "group.streams.initial.rebalance.delay.ms", "100",
+            "group.streams.acceptable.recovery.lag", "0",
+            "group.streams.task.offset.interval.ms", "400",
             "group.streams.num.standby.replicas", "1");
 
     private final Sources sources;
@@ -66,7 +68,7 @@ public final class StreamsWorkload implements Workload {
     public @Nullable String unfinished() {
         int epoch = members.get(0).epoch();
         boolean settled = epoch > 0
-                && members.stream().allMatch(member -> member.epoch() == epoch)
+                && members.stream().allMatch(member -> member.epoch() == epoch && !member.warmsUp())
                 && oracle.partitions(sources.stateless()).stream().allMatch(task -> isAssigned(task, 0))
                 && oracle.partitions(sources.stateful()).stream().allMatch(task -> isAssigned(task, 1));
         return settled
