@@ -75,7 +75,8 @@ class KafkaSettingsTest {
     @Test
     void secretsClassesAndSecuritySettingsAreRefusedUnlessIgnoringThemWeakensNothing() {
         String harmless = "ssl\\.allow\\..*|sasl\\.(kerberos|login|client)\\..*"
-                + "|sasl\\.oauthbearer\\.(allow|assertion|client|scope|jwt\\.retriever|jwks\\.endpoint\\.retry).*";
+                + "|sasl\\.oauthbearer\\.(allow|assertion|client|scope|jwt\\.retriever|jwks\\.endpoint\\.retry).*"
+                + "|group\\.streams\\.topology\\.description\\.plugin\\.class";
         Set<ConfigDef.Type> unsafeTypes = Set.of(ConfigDef.Type.CLASS, ConfigDef.Type.PASSWORD);
         assertThat(BROKER)
                 .filteredOn(key -> unsafeTypes.contains(key.type)
