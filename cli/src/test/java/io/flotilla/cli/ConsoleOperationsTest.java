@@ -65,6 +65,20 @@ class ConsoleOperationsTest {
         Await.until(path + " shows " + text, () -> admin.get(path).body().contains(text));
     }
 
+    @Test
+    void clientsAreListedUnderTheirUsersForThoseWhoMayDescribeTheCluster() throws IOException {
+        Visitor alice = loggedIn("user=alice&password=wonder");
+        assertThat(alice.get("/topics").body()).doesNotContain("href=\"/clients\"");
+        assertThat(alice.get("/clients").statusCode()).isEqualTo(403);
+        assertThat(alice.get("/client?user=admin&id=flotilla-console&address=127.0.0.1")
+                        .statusCode())
+                .isEqualTo(403);
+
+        assertThat(admin.get("/clients").body())
+                .contains("/client?user=alice&amp;id=flotilla-console&amp;address=127.0.0.1")
+                .doesNotContain("ANONYMOUS");
+    }
+
     private static double responseBytes(String api) {
         return metrics.get("/metrics")
                 .body()

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigChangesTest {
     private static final byte TOPIC = 2;
     private static final byte BROKER = 4;
+    private static final byte CLIENT_METRICS = 16;
     private static final byte GROUP = 32;
     private static final byte SET = 0;
     private static final byte DELETE = 1;
@@ -243,10 +245,60 @@ class ConfigChangesTest {
         assertThat(changes.get()).containsOnly(NONE);
     }
 
+    @Test
+    void subscriptionsExistFromFormatVersion4OnAndEndWithTheirLastSetting() {
+        upgradeToFormat3();
+        assertThat(change(CLIENT_METRICS, "s", op(SET, "metrics", "a"))).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        upgradeToFormat(4);
+
+        assertThat(change(CLIENT_METRICS, "", op(SET, "metrics", "a"))).isEqualTo(INVALID_REQUEST);
+        assertThat(change(CLIENT_METRICS, "s", op(APPEND, "metrics", "a"))).isEqualTo(NONE);
+        assertThat(change(CLIENT_METRICS, "s", op(APPEND, "metrics", "b"))).isEqualTo(NONE);
+        assertThat(controller.image().clientMetrics()).isEqualTo(Map.of("s", Map.of("metrics", "a,b")));
+        assertThat(change(CLIENT_METRICS, "s", op(DELETE, "metrics", null))).isEqualTo(NONE);
+        assertThat(controller.image().clientMetrics()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "no.such.key, 1, INVALID_REQUEST",
+        "interval.ms, 99, INVALID_REQUEST",
+        "interval.ms, 3600001, INVALID_REQUEST",
+        "interval.ms, soon, INVALID_CONFIG",
+        "metrics, 'a,,b', INVALID_CONFIG",
+        "match, client_id, INVALID_CONFIG",
+        "match, user=alice, INVALID_CONFIG",
+        "match, client_id=a=b, INVALID_CONFIG",
+        "match, client_id=(, INVALID_CONFIG",
+        "match, client_id=a{1000}b{1000}c{1000}, INVALID_CONFIG"
+    })
+    void aSubscriptionsValuesAreChecked(String name, String value, ErrorCode error) {
+        upgradeToFormat(4);
+        assertThat(change(CLIENT_METRICS, "s", op(SET, name, value))).isEqualTo(error);
+    }
+
+    @Test
+    void oneRequestCannotExceedTheLimitOnSubscriptions() {
+        upgradeToFormat(4);
+        controller.run(machine -> machine.alterConfigs(IncrementalAlterConfigsRequest.builder()
+                .resources(IntStream.range(0, 300)
+                        .mapToObj(i -> resource(CLIENT_METRICS, "s" + i, op(SET, "metrics", "*")))
+                        .toList())
+                .build()));
+
+        assertThat(controller.image().clientMetrics()).hasSize(SubscriptionRules.MAX_SUBSCRIPTIONS);
+        assertThat(change(CLIENT_METRICS, "more", op(SET, "metrics", "*"))).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(change(CLIENT_METRICS, "s0", op(SET, "metrics", "a"))).isEqualTo(NONE);
+    }
+
     private void upgradeToFormat3() {
-        ClusterFeaturesRecord version3 =
-                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 3)).toRecord();
-        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(version3)), version3));
+        upgradeToFormat(3);
+    }
+
+    private void upgradeToFormat(int level) {
+        ClusterFeaturesRecord levels =
+                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, level)).toRecord();
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
     }
 
     @Test

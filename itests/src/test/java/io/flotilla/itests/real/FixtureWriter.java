@@ -48,6 +48,7 @@ final class FixtureWriter {
             if (commit == null) {
                 new FeatureFixture(clients).write();
                 mirrors.writeFirstHalf(source);
+                new SubscriptionFixture(clients).write();
             }
             assertThat(cluster.stop(1)).isZero();
             if (!Release.FIRST_COMMIT.equals(commit)) {

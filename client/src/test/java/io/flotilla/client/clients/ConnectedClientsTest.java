@@ -1,0 +1,38 @@
+package io.flotilla.client.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.client.FakeKafka;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.message.DescribeClientsRequest;
+import io.flotilla.wire.message.GetTelemetrySubscriptionsRequest;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ConnectedClientsTest {
+    @Test
+    void doesNotAskAnOlderBroker() throws IOException {
+        try (FakeKafka kafka = new FakeKafka().topic("orders", 1)) {
+            assertThat(gaps(kafka)).containsExactly("Broker 1 runs an older release, which cannot list clients.");
+            assertThat(kafka.requests(DescribeClientsRequest.class)).isEmpty();
+        }
+    }
+
+    @Test
+    void namesABrokerThatClosesTheConnection() throws IOException {
+        try (FakeKafka kafka = new FakeKafka().topic("orders", 1)) {
+            kafka.on(ApiKey.GET_TELEMETRY_SUBSCRIPTIONS, GetTelemetrySubscriptionsRequest.class, request -> null);
+            kafka.on(ApiKey.DESCRIBE_CLIENTS, DescribeClientsRequest.class, request -> null);
+
+            assertThat(gaps(kafka)).containsExactly("Broker 1 did not answer.");
+        }
+    }
+
+    private static List<String> gaps(FakeKafka kafka) {
+        try (KafkaClient client = KafkaClient.connect(kafka.bootstrap(), 30_000)) {
+            return new ConnectedClients(client).list("").gaps();
+        }
+    }
+}
