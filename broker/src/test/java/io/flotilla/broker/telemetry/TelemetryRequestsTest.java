@@ -71,7 +71,8 @@ class TelemetryRequestsTest {
         broker.subscribe("partial", "*", 100, "client_id=bill");
         broker.subscribe("slow", "d.", 3_600_000, "client_software_version=3.*");
 
-        GetTelemetrySubscriptionsResponse billing = broker.connect("alice", "billing").get();
+        GetTelemetrySubscriptionsResponse billing =
+                broker.connect("alice", "billing").get();
         assertThat(billing.requestedMetrics()).containsExactlyInAnyOrder("a.", "b.", "c.");
         assertThat(billing.pushIntervalMs()).isEqualTo(2_000);
         assertThat(broker.connect("alice", "bill").get().requestedMetrics()).containsExactly("*");
