@@ -1,23 +1,19 @@
 package io.flotilla.kafkatests;
 
 import io.flotilla.broker.replica.Replica;
-import java.io.File;
 import java.util.Map;
 import java.util.Optional;
 import kafka.cluster.Partition;
-import kafka.log.LogManager;
 import kafka.server.KafkaBroker;
 import kafka.server.KafkaConfig;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.metadata.MetadataCache;
-import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.mockito.Mockito;
 import org.mockito.stubbing.Answer;
 import scala.Option;
-import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
@@ -41,7 +37,6 @@ final class BrokerFacade {
                         "boundPort", call -> node.clientPort(),
                         "config", call -> config(node),
                         "metadataCache", call -> metadataCache(node),
-                        "logManager", call -> logManager(node),
                         "replicaManager", call -> replicaManager(node)));
     }
 
@@ -61,18 +56,6 @@ final class BrokerFacade {
                             broker.address(listener).port()))
                     .toList();
         }));
-    }
-
-    private static LogManager logManager(Node node) {
-        return facade(
-                LogManager.class,
-                Map.of(
-                        "producerStateManagerConfig",
-                                call -> new ProducerStateManagerConfig(node.producerIdExpirationMs(), false),
-                        "getLog", call -> log(node.replica(call.getArgument(0))),
-                        "liveLogDirs",
-                                call -> CollectionConverters.asScala(
-                                        node.logDirs().stream().map(File::new).toList())));
     }
 
     private static ReplicaManager replicaManager(Node node) {

@@ -35,7 +35,7 @@ import org.apache.kafka.server.fault.FaultHandlerException;
  * The test kit's brokers, as the cluster of one of Kafka's tests. It overrides those methods of Kafka's that look into
  * Kafka's broker. A test may call it from several threads.
  */
-final class ClusterAdapter implements ClusterInstance {
+public final class ClusterAdapter implements ClusterInstance {
     private static final long WAIT_MS = 60_000;
 
     private final Cluster cluster = new Cluster();
@@ -46,7 +46,7 @@ final class ClusterAdapter implements ClusterInstance {
 
     private volatile boolean stopped;
 
-    ClusterAdapter(ClusterConfig config, boolean realFiles) {
+    public ClusterAdapter(ClusterConfig config, boolean realFiles) {
         this.config = config;
         this.realFiles = realFiles;
     }
@@ -56,9 +56,6 @@ final class ClusterAdapter implements ClusterInstance {
         if (started()) {
             return;
         }
-        // Loading this helper takes seconds. A test that did so after initTransactions could outlast its transactional
-        // id.
-        kafka.utils.TestUtils.producerRecordWithExpectedTransactionStatus("unused", 0, "", "", true);
         List<Integer> voterPorts = Stream.generate(() -> cluster.reservePort().number())
                 .limit(config.numBrokers())
                 .toList();
@@ -206,6 +203,24 @@ final class ClusterAdapter implements ClusterInstance {
     @Override
     public Set<GroupProtocol> supportedGroupProtocols() {
         return Set.of(GroupProtocol.CLASSIC, GroupProtocol.CONSUMER);
+    }
+
+    @Override
+    public Map<String, Object> setClientSslConfig(Map<String, Object> properties) {
+        if (config.brokerSecurityProtocol().name().endsWith("SSL")) {
+            throw new UnsupportedOperationException("NodeProperties sets up no TLS");
+        }
+        return properties;
+    }
+
+    @Override
+    public void restartBroker(int brokerId, Map<String, Object> properties) {
+        throw new UnsupportedOperationException("The test kit's brokers keep their properties");
+    }
+
+    @Override
+    public void restartBrokersWithSwappedClientListenerPorts(int first, int second) {
+        throw new UnsupportedOperationException("The test kit's brokers keep their ports");
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class FlotillaExtension implements TestTemplateInvocationContextPro
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         return context.getTestMethod()
-                .flatMap(leftOut::reason)
+                .flatMap(test -> leftOut.reason(test, context.getDisplayName()))
                 .filter(reason -> RUN_ANYWAY.isEmpty() || !reason.contains(RUN_ANYWAY))
                 .map(ConditionEvaluationResult::disabled)
                 .orElse(ConditionEvaluationResult.enabled("not left out"));
@@ -49,7 +49,8 @@ public final class FlotillaExtension implements TestTemplateInvocationContextPro
 
     @Override
     public boolean supportsTestTemplate(ExtensionContext context) {
-        return context.getRequiredTestClass().getName().startsWith("org.apache.kafka.");
+        String name = context.getRequiredTestClass().getName();
+        return name.startsWith("org.apache.kafka.") && !name.startsWith("org.apache.kafka.streams.");
     }
 
     @Override
@@ -103,6 +104,8 @@ public final class FlotillaExtension implements TestTemplateInvocationContextPro
             if (sharesCounters) {
                 COUNTERS.acquireUninterruptibly();
             }
+            // Loading this helper takes seconds, which could outlast a transactional id in the middle of a test.
+            kafka.utils.TestUtils.producerRecordWithExpectedTransactionStatus("unused", 0, "", "", true);
             if (cluster.config().isAutoStart()) {
                 cluster.start();
             }

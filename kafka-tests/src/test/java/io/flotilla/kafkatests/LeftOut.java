@@ -16,10 +16,11 @@ import java.util.stream.Stream;
 /**
  * The tests of Kafka that do not run against Flotilla. Immutable.
  *
- * @param reasons the reason for each entry; an entry is {@code Class} or {@code Class#method}
+ * @param reasons the reason for each entry; an entry is {@code Class}, {@code Class#method}, or {@code Class#method[1]}
+ *     for the first case of a parameterized test
  */
 record LeftOut(Map<String, String> reasons) {
-    private static final Pattern REASON = Pattern.compile("(internals|difference|feature|no broker): \\S.*");
+    private static final Pattern REASON = Pattern.compile("(internals|difference|feature|version|no broker): \\S.*");
 
     static LeftOut load() {
         try (InputStream in = LeftOut.class.getResourceAsStream("/left-out.txt")) {
@@ -51,15 +52,25 @@ record LeftOut(Map<String, String> reasons) {
         return new LeftOut(Collections.unmodifiableMap(reasons));
     }
 
-    /** Returns the entry that leaves a test out; a method's entry goes before that of its class. */
-    Optional<String> entry(Method test) {
+    /** Returns the entries that leave out a test or one of its cases, the narrowest first. */
+    Stream<String> entries(Method test) {
         String className = test.getDeclaringClass().getSimpleName();
-        return Stream.of(className + "#" + test.getName(), className)
-                .filter(reasons::containsKey)
-                .findFirst();
+        String method = className + "#" + test.getName();
+        return Stream.concat(
+                reasons.keySet().stream().filter(entry -> entry.startsWith(method + "[")),
+                Stream.of(method, className).filter(reasons::containsKey));
     }
 
+    /** Returns why a test, or one of its cases, is left out. */
     Optional<String> reason(Method test) {
-        return entry(test).map(reasons::get);
+        return entries(test).findFirst().map(reasons::get);
+    }
+
+    /** Returns why the run with this display name is left out. JUnit starts the name of a case with its number: "[1] ...". */
+    Optional<String> reason(Method test, String displayName) {
+        return entries(test)
+                .filter(entry -> !entry.endsWith("]") || displayName.startsWith(entry.substring(entry.indexOf('['))))
+                .findFirst()
+                .map(reasons::get);
     }
 }

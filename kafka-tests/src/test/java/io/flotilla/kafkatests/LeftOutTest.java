@@ -18,14 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
+import org.junit.platform.suite.api.SelectClasses;
 
 class LeftOutTest {
     private final LeftOut leftOut = LeftOut.load();
 
     @Test
     void everyEntryLeavesOutATest() throws URISyntaxException {
-        List<String> used =
-                kafkasTests().flatMap(test -> leftOut.entry(test).stream()).toList();
+        List<String> used = Stream.concat(clientTests(), streamsTests())
+                .flatMap(test -> leftOut.entries(test).limit(1))
+                .toList();
 
         assertThat(leftOut.reasons().keySet().stream().filter(entry -> !used.contains(entry)))
                 .as("entries of left-out.txt that match no test")
@@ -34,15 +36,26 @@ class LeftOutTest {
 
     @Test
     void theManualCountsTheTests() throws URISyntaxException, IOException {
-        Map<String, Long> counts = kafkasTests()
-                .map(test -> leftOut.reason(test).orElse("run").split(":", 2)[0])
-                .collect(Collectors.groupingBy(kind -> kind, Collectors.counting()));
-        List<String> rows = Files.readAllLines(Path.of("../docs/develop/compatibility.md"));
+        Map<String, Long> clients = countByKind(clientTests());
+        Map<String, Long> streams = countByKind(streamsTests());
+        String page = Files.readString(Path.of("../docs/develop/compatibility.md"));
 
-        counts.forEach((kind, count) -> assertThat(
-                        rows.stream().anyMatch(row -> row.startsWith("| `" + kind + "` | " + count + " |")))
-                .as("docs/develop/compatibility.md gives these counts: %s", counts)
-                .isTrue());
+        assertThat(Stream.concat(clients.keySet().stream(), streams.keySet().stream())
+                        .map(kind -> "| `%s` | %d | %d |"
+                                .formatted(kind, clients.getOrDefault(kind, 0L), streams.getOrDefault(kind, 0L)))
+                        .filter(row -> !page.contains(row)))
+                .as("rows that docs/develop/compatibility.md lacks")
+                .isEmpty();
+    }
+
+    @Test
+    void anEntryForOneCaseLeavesTheOthersIn() throws NoSuchMethodException {
+        LeftOut one = LeftOut.parse(List.of("difference: a", "  Object#toString[1]"));
+        Method test = Object.class.getMethod("toString");
+
+        assertThat(one.reason(test, "[1] protocol=streams")).contains("difference: a");
+        assertThat(one.reason(test, "[11] protocol=classic")).isEmpty();
+        assertThat(one.reason(test, "toString(String)")).isEmpty();
     }
 
     @Test
@@ -54,7 +67,19 @@ class LeftOutTest {
                 .hasMessageContaining("SomeTest twice");
     }
 
-    private static Stream<Method> kafkasTests() throws URISyntaxException {
+    private Map<String, Long> countByKind(Stream<Method> tests) {
+        return tests.map(test -> leftOut.reason(test).orElse("run").split(":", 2)[0])
+                .collect(Collectors.groupingBy(kind -> kind, Collectors.counting()));
+    }
+
+    private static Stream<Method> streamsTests() {
+        return Stream.of(StreamsSuiteTest.class
+                        .getAnnotation(SelectClasses.class)
+                        .value())
+                .flatMap(LeftOutTest::tests);
+    }
+
+    private static Stream<Method> clientTests() throws URISyntaxException {
         URI jar = ClientsTestUtils.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -62,7 +87,11 @@ class LeftOutTest {
                 .toURI();
         return ReflectionSupport.streamAllClassesInClasspathRoot(
                         URI.create("jar:" + jar + "!/"), type -> true, name -> name.endsWith("Test"))
-                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                .flatMap(LeftOutTest::tests);
+    }
+
+    private static Stream<Method> tests(Class<?> type) {
+        return Stream.of(type.getDeclaredMethods())
                 .filter(method -> AnnotationSupport.isAnnotated(method, Testable.class));
     }
 }

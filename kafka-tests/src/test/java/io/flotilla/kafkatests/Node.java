@@ -2,7 +2,6 @@ package io.flotilla.kafkatests;
 
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.testkit.internal.Machine;
 import java.io.IOException;
@@ -42,16 +41,6 @@ record Node(Machine machine, int clientPort) {
                 .flatMap(running -> running.replicas().all().stream())
                 .filter(replica -> replica.name().equals(partition.toString()))
                 .findFirst();
-    }
-
-    /** Returns the producer.id.expiration.ms in force, or -1 while the broker has no replica of a topic. */
-    int producerIdExpirationMs() {
-        return running().stream()
-                .flatMap(running -> running.replicas().all().stream())
-                .filter(replica -> !replica.id().equals(PartitionId.METADATA))
-                .mapToInt(replica -> Math.toIntExact(replica.config().producerIdExpirationMs()))
-                .findFirst()
-                .orElse(-1);
     }
 
     /** Whether a log directory still holds the files of a partition. */

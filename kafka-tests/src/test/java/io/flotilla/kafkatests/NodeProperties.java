@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ClientTelemetryTest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.test.JaasUtils;
@@ -71,6 +72,8 @@ final class NodeProperties {
         properties.putAll(cluster.serverProperties());
         properties.putAll(cluster.perServerOverrideProperties().getOrDefault(id, Map.of()));
         properties.keySet().removeAll(MISTAKES);
+        // Kafka serves client telemetry only with a plugin; Flotilla has it built in.
+        properties.remove("metric.reporters", ClientTelemetryTest.TelemetryExporter.class.getName());
         return properties;
     }
 

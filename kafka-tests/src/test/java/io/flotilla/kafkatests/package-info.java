@@ -1,5 +1,5 @@
 /**
- * Runs the tests of {@code kafka-clients-integration-tests}, unchanged, against brokers in this JVM.
+ * Runs Kafka's client and Streams integration tests, unchanged, against brokers in this JVM.
  * {@link io.flotilla.kafkatests.FlotillaExtension} takes the place of Kafka's JUnit extension.
  */
 package io.flotilla.kafkatests;
