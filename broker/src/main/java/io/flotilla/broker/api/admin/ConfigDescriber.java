@@ -39,7 +39,7 @@ final class ConfigDescriber {
     /** @param set what is set on the group */
     Config group(GroupKey<?> key, SortedMap<String, String> set) {
         List<Setting> settings = key.settings(set, layers);
-        return entry(key.property(), settings.get(0), settings, false);
+        return entry(key.property(), effective(key.property(), settings), settings, false);
     }
 
     /** @param value what is set on the subscription, or null. As in Kafka, the default is no synonym. */
@@ -61,9 +61,12 @@ final class ConfigDescriber {
             settings.removeIf(setting -> setting.source() == ConfigSource.DEFAULT_CONFIG);
             settings.add(new Setting(property.name(), derived, ConfigSource.DEFAULT_CONFIG));
         }
-        Setting effective =
-                settings.isEmpty() ? new Setting(property.name(), null, ConfigSource.DEFAULT_CONFIG) : settings.get(0);
-        return entry(property, effective, settings, !BrokerSettings.isAlterable(property));
+        return entry(property, effective(property, settings), settings, !BrokerSettings.isAlterable(property));
+    }
+
+    /** A property without a default may have no setting at all. */
+    private static Setting effective(Property<?> property, List<Setting> settings) {
+        return settings.isEmpty() ? new Setting(property.name(), null, ConfigSource.DEFAULT_CONFIG) : settings.get(0);
     }
 
     /** A property set for all brokers. */
