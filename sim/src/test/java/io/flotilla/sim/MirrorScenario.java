@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -247,7 +248,8 @@ abstract class MirrorScenario {
 
     private static long consume(FetchResponse.Partition fetched, long from, List<String> seen) {
         assertThat(ErrorCode.of(fetched.errorCode())).isEqualTo(ErrorCode.NONE);
-        List<FetchResponse.AbortedTransaction> listed = new ArrayList<>(fetched.abortedTransactions());
+        List<FetchResponse.AbortedTransaction> listed =
+                new ArrayList<>(Objects.requireNonNullElse(fetched.abortedTransactions(), List.of()));
         Set<Long> aborted = new HashSet<>();
         long next = from;
         BatchCursor cursor = new BatchCursor().wrap(fetched.records());

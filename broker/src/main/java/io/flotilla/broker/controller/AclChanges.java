@@ -43,7 +43,7 @@ public final class AclChanges {
         for (CreateAclsRequest.Creation creation : request.creations()) {
             try {
                 add(parse(creation), request.creations().size());
-                results.add(new CreateAclsResponse.Result(ErrorCode.NONE.code(), null));
+                results.add(new CreateAclsResponse.Result(ErrorCode.NONE.code(), ""));
             } catch (IllegalArgumentException e) {
                 results.add(new CreateAclsResponse.Result(ErrorCode.INVALID_REQUEST.code(), e.getMessage()));
             } catch (Refusal refusal) {

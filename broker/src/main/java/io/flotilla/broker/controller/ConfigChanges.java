@@ -13,6 +13,7 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
@@ -117,11 +118,15 @@ final class ConfigChanges {
             if (repeated.contains(resource)) {
                 throw Duplicates.refusal("resource " + resource.name());
             }
-            SortedMap<String, String> before = current(resource);
             SortedMap<String, String> after = wanted.get();
+            SortedMap<String, String> before = current(resource);
             switch (resource.type()) {
                 case ConfigResource.TOPIC -> {
                     ConfigRules.checkTopic(after, layers);
+                    if (!state.topicsByName.containsKey(resource.name())) {
+                        throw new Refusal(
+                                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + resource.name() + "' does not exist");
+                    }
                     checkSchemasTopic(resource.name(), before, after);
                     new TieringRules(layers, state.features).check(resource.name(), before, after);
                     ValidationRules validation = new ValidationRules(state, layers);
@@ -177,12 +182,15 @@ final class ConfigChanges {
 
     private SortedMap<String, String> current(ConfigResource resource) {
         if (resource.type() == ConfigResource.TOPIC) {
-            TopicInfo topic = state.topicsByName.get(resource.name());
-            if (topic == null) {
+            String problem = TopicNames.problem(resource.name());
+            if (problem != null) {
                 throw new Refusal(
-                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + resource.name() + "' does not exist");
+                        resource.name().isEmpty() ? ErrorCode.INVALID_REQUEST : ErrorCode.INVALID_TOPIC_EXCEPTION,
+                        problem);
             }
-            return topic.configs();
+            // As in Kafka, wrong values are reported before a missing topic.
+            TopicInfo topic = state.topicsByName.get(resource.name());
+            return topic == null ? new TreeMap<>() : topic.configs();
         }
         if (resource.type() == ConfigResource.GROUP) {
             return currentOfGroup(resource.name());
@@ -246,15 +254,20 @@ final class ConfigChanges {
         if (!repeated.isEmpty()) {
             throw Duplicates.refusal("configuration " + repeated);
         }
+        for (IncrementalAlterConfigsRequest.Config entry : asked.configs()) {
+            if (entry.configOperation() != DELETE) {
+                given(entry.name(), entry.value());
+            }
+        }
         ConfigResource resource = resource(asked);
         SortedMap<String, String> wanted = new TreeMap<>(current(resource));
         for (IncrementalAlterConfigsRequest.Config entry : asked.configs()) {
             String name = entry.name();
             switch (entry.configOperation()) {
-                case SET -> wanted.put(name, given(name, entry.value()));
+                case SET -> wanted.put(name, entry.value());
                 case DELETE -> wanted.remove(name);
-                case APPEND -> wanted.put(name, appended(items(resource, name, wanted), given(name, entry.value())));
-                case SUBTRACT -> wanted.put(name, without(items(resource, name, wanted), given(name, entry.value())));
+                case APPEND -> wanted.put(name, appended(items(resource, name, wanted), entry.value()));
+                case SUBTRACT -> wanted.put(name, without(items(resource, name, wanted), entry.value()));
                 default ->
                     throw new Refusal(
                             ErrorCode.INVALID_REQUEST,

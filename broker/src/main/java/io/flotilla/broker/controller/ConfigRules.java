@@ -23,7 +23,7 @@ final class ConfigRules {
      * @throws Refusal when any of it is unknown, malformed, or contradicts the rest
      */
     static void checkTopic(SortedMap<String, String> configs, ConfigLayers layers) {
-        configs.forEach((name, value) -> parse(topicProperty(name).property(), value));
+        configs.forEach((name, value) -> parse(topicProperty(name).property(), value, ErrorCode.INVALID_CONFIG));
         long least = TopicProperties.MIN_COMPACTION_LAG_MS.value(configs, layers);
         long most = TopicProperties.MAX_COMPACTION_LAG_MS.value(configs, layers);
         if (least > most) {
@@ -46,7 +46,8 @@ final class ConfigRules {
                 // Older releases stored sasl.kerberos.* settings. Listeners ignore them, and they must block no change.
                 return;
             }
-            parse(property, value);
+            // Kafka has this code for brokers, and INVALID_CONFIG for all else.
+            parse(property, value, ErrorCode.INVALID_REQUEST);
             if (!BrokerSettings.isAlterable(property)) {
                 throw new Refusal(
                         ErrorCode.INVALID_REQUEST,
@@ -112,11 +113,11 @@ final class ConfigRules {
         return property;
     }
 
-    private static void parse(Property<?> property, String value) {
+    private static void parse(Property<?> property, String value, ErrorCode error) {
         try {
             property.parse(value);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(ErrorCode.INVALID_CONFIG, property.name() + ": " + e.getMessage());
+            throw new Refusal(error, property.name() + ": " + e.getMessage());
         }
     }
 

@@ -57,6 +57,9 @@ final class MetadataVoters {
         int voter = request.voterId();
         try {
             checkCluster(request.clusterId());
+            if (voter < 0) {
+                throw new Refusal(ErrorCode.INVALID_REQUEST, "A voter's id must be 0 or more, not " + voter);
+            }
             if (!state.metadataVoters.contains(voter)) {
                 throw new Refusal(
                         ErrorCode.VOTER_NOT_FOUND,

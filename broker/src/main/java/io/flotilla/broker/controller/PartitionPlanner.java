@@ -64,12 +64,12 @@ final class PartitionPlanner {
      */
     List<List<Integer>> place(
             List<List<Integer>> existing, int partitions, int replicationFactor, Map<String, String> configs) {
-        checkCount(existing.size(), partitions);
         if (replicationFactor < 1) {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "Replication factor must be at least 1, or -1 for the default, not " + replicationFactor);
         }
+        checkCount(existing.size(), partitions);
         if (replicationFactor > placement.brokers()) {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -110,7 +110,7 @@ final class PartitionPlanner {
         }
         if (partitions > MAX_PARTITIONS - existing) {
             throw new Refusal(
-                    ErrorCode.INVALID_PARTITIONS, "A topic can have at most %d partitions".formatted(MAX_PARTITIONS));
+                    ErrorCode.POLICY_VIOLATION, "A topic can have at most %d partitions".formatted(MAX_PARTITIONS));
         }
         if (partitions > MAX_PARTITIONS - planned) {
             throw new Refusal(

@@ -92,6 +92,13 @@ public final class QuotaChanges {
         List<ClusterQuotaRecord> changes = new ArrayList<>();
         QuotaTable changed = table;
         for (AlterClientQuotasRequest.Op op : ops) {
+            if (op.remove()
+                    && QuotaKey.named(op.key())
+                            .filter(QuotaKey.of(entity)::contains)
+                            .isEmpty()) {
+                // What cannot be set is not there, so its removal is no error.
+                continue;
+            }
             QuotaKey key = key(entity, op.key());
             if (!op.remove()) {
                 key.check(op.value());

@@ -54,6 +54,7 @@ final class Reassignments {
                 records,
                 AlterPartitionReassignmentsResponse.builder()
                         .allowReplicationFactorChange(request.allowReplicationFactorChange())
+                        .errorMessage(null)
                         .responses(topics)
                         .build());
     }
@@ -255,8 +256,10 @@ final class Reassignments {
                 }
             }
         }
-        return Outcome.read(
-                ListPartitionReassignmentsResponse.builder().topics(topics).build());
+        return Outcome.read(ListPartitionReassignmentsResponse.builder()
+                .errorMessage(null)
+                .topics(topics)
+                .build());
     }
 
     private static List<Integer> allOf(TopicInfo topic) {

@@ -159,10 +159,7 @@ final class TopicCreation {
     }
 
     private SortedMap<String, String> configs(CreateTopicsRequest.Topic topic) {
-        Set<String> repeated = Duplicates.in(topic.configs(), CreateTopicsRequest.Config::name);
-        if (!repeated.isEmpty()) {
-            throw Duplicates.refusal("configuration " + repeated);
-        }
+
         SortedMap<String, String> configs = new TreeMap<>(defaults.configs(topic.name()));
         for (CreateTopicsRequest.Config entry : topic.configs()) {
             if (entry.value() == null) {

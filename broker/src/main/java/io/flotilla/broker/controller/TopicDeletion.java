@@ -25,6 +25,7 @@ import io.flotilla.wire.message.DeleteTopicsResponse;
 import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -37,7 +38,7 @@ final class TopicDeletion {
     private final Permissions permissions;
     private final boolean mayDeleteAll;
     private final List<MachineRecord> records = new ArrayList<>();
-    private final Set<UUID> deleted = new HashSet<>();
+    private final Set<DeleteTopicsRequest.Topic> repeated = new HashSet<>();
 
     TopicDeletion(MetadataState state, BrokerConfig config, Permissions permissions) {
         this.permissions = permissions;
@@ -48,12 +49,13 @@ final class TopicDeletion {
     }
 
     Outcome<DeleteTopicsResponse> delete(DeleteTopicsRequest request, MutationQuota quota) {
+        List<DeleteTopicsRequest.Topic> asked = new ArrayList<>(request.topics());
+        request.topicNames().forEach(name -> asked.add(new DeleteTopicsRequest.Topic(name, Message.ZERO_UUID)));
+        repeated.addAll(Duplicates.in(asked, topic -> topic));
         List<DeleteTopicsResponse.Topic> results = new ArrayList<>();
-        for (String name : request.topicNames()) {
-            results.add(deleteOrRefuse(name, Message.ZERO_UUID, quota));
-        }
-        for (DeleteTopicsRequest.Topic topic : request.topics()) {
-            results.add(deleteOrRefuse(topic.name(), topic.topicId(), quota));
+        Set<DeleteTopicsRequest.Topic> distinct = new LinkedHashSet<>(asked);
+        for (DeleteTopicsRequest.Topic topic : distinct) {
+            results.add(deleteOrRefuse(topic, distinct, quota));
         }
         return new Outcome<>(
                 records,
@@ -63,11 +65,23 @@ final class TopicDeletion {
                         .build());
     }
 
-    private DeleteTopicsResponse.Topic deleteOrRefuse(String name, UUID id, MutationQuota quota) {
-        var result = DeleteTopicsResponse.Topic.builder().name(name).topicId(id);
+    /** Keeps a topic that the request names twice, by name or by id: the client sees an error, and must be able to trust it. */
+    private DeleteTopicsResponse.Topic deleteOrRefuse(
+            DeleteTopicsRequest.Topic asked, Set<DeleteTopicsRequest.Topic> all, MutationQuota quota) {
+        var result = DeleteTopicsResponse.Topic.builder().name(asked.name()).topicId(asked.topicId());
         try {
-            TopicInfo topic = find(name, id);
-            if (!deleted.add(topic.id())) {
+            if (repeated.contains(asked)) {
+                throw Duplicates.refusal(
+                        "topic " + (asked.name() == null ? Identifiers.text(asked.topicId()) : asked.name()));
+            }
+            TopicInfo topic = find(asked.name(), asked.topicId());
+            if (mayDeleteAll || permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+                result.name(topic.name());
+            }
+            checkDeletable(topic);
+            result.name(topic.name()).topicId(topic.id());
+            if (all.contains(new DeleteTopicsRequest.Topic(topic.name(), Message.ZERO_UUID))
+                    && all.contains(new DeleteTopicsRequest.Topic(null, topic.id()))) {
                 throw Duplicates.refusal("topic " + topic.name());
             }
             Refusal.unlessWithin(quota, topic.partitions());
@@ -75,7 +89,7 @@ final class TopicDeletion {
             if (mayHaveObjects(topic)) {
                 records.add(RecordType.encode(new ClusterRemoteDeletionRecord(topic.id(), false)));
             }
-            return result.name(topic.name()).topicId(topic.id()).build();
+            return result.build();
         } catch (Refusal refusal) {
             return result.errorCode(refusal.code())
                     .errorMessage(refusal.getMessage())
@@ -109,6 +123,10 @@ final class TopicDeletion {
                     ? new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + Identifiers.text(id))
                     : new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + name + "' does not exist");
         }
+        return topic;
+    }
+
+    private void checkDeletable(TopicInfo topic) {
         require(Operation.DELETE, topic.name());
         // The source still has the schemas of a mirror.
         MirrorTopic mirror = state.mirrors.topic(topic.id());
@@ -119,7 +137,6 @@ final class TopicDeletion {
         if (DeletionProtection.isOn(topic.configs())) {
             throw new Refusal(ErrorCode.POLICY_VIOLATION, DeletionProtection.refusal(topic.name()));
         }
-        return topic;
     }
 
     private void require(Operation operation, String topic) {

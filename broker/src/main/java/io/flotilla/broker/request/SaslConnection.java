@@ -199,7 +199,7 @@ final class SaslConnection implements ConnectionHandler {
         if (header == null) {
             connection.send(connection.allocator().buffer(bytes.length).writeBytes(bytes));
         } else {
-            send(new SaslAuthenticateResponse(ErrorCode.NONE.code(), null, bytes, lifetimeMs), header);
+            send(new SaslAuthenticateResponse(ErrorCode.NONE.code(), "", bytes, lifetimeMs), header);
         }
     }
 

@@ -132,7 +132,7 @@ class ConfigChangesTest {
         assertThat(change(BROKER, "1", op(SET, "log.cleaner.threads", "2"))).isEqualTo(NONE);
         assertThat(controller.image().clusterConfigs()).containsEntry("num.replica.fetchers", "4");
 
-        assertThat(change(BROKER, "", op(SET, "num.replica.fetchers", "many"))).isEqualTo(INVALID_CONFIG);
+        assertThat(change(BROKER, "", op(SET, "num.replica.fetchers", "many"))).isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "", op(SET, "transaction.max.timeout.ms", "1")))
                 .isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "", op(APPEND, "metric.reporters", "com.example.Reporter")))

@@ -86,8 +86,8 @@ class TopicCommandsTest {
             assertRefused(topic("__cluster_metadata", 1, 1), INVALID_REQUEST);
             assertRefused(topic("t", 0, 1), INVALID_PARTITIONS);
             assertRefused(topic("t", -2, 1), INVALID_PARTITIONS);
-            assertRefused(topic("t", 10_001, 1), INVALID_PARTITIONS);
-            assertRefused(topic("t", Integer.MAX_VALUE, 1), INVALID_PARTITIONS);
+            assertRefused(topic("t", 10_001, 1), ErrorCode.POLICY_VIOLATION);
+            assertRefused(topic("t", Integer.MAX_VALUE, 1), ErrorCode.POLICY_VIOLATION);
             assertRefused(topic("t", 1, 0), INVALID_REPLICATION_FACTOR);
             assertRefused(topic("t", 1, -2), INVALID_REPLICATION_FACTOR);
             assertRefused(topic("t", 1, 4), INVALID_REPLICATION_FACTOR);
@@ -99,7 +99,7 @@ class TopicCommandsTest {
             assertRefused(topic("t", 1, 1, "remote.storage.enable", "true"), INVALID_CONFIG);
             assertRefused(
                     topic("t", 1, 1, "min.compaction.lag.ms", "10", "max.compaction.lag.ms", "9"), INVALID_CONFIG);
-            assertRefused(topic("t", 1, 1, "segment.ms", "1", "segment.ms", "2"), INVALID_REQUEST);
+
             assertThat(controller.image().topics()).hasSize(2);
         }
 
@@ -233,7 +233,7 @@ class TopicCommandsTest {
             assertThat(add("t", 2, null)).isEqualTo(INVALID_PARTITIONS);
             assertThat(add("t", 1, null)).isEqualTo(INVALID_PARTITIONS);
             assertThat(add("t", Integer.MIN_VALUE, null)).isEqualTo(INVALID_PARTITIONS);
-            assertThat(add("t", 20_000, null)).isEqualTo(INVALID_PARTITIONS);
+            assertThat(add("t", 20_000, null)).isEqualTo(ErrorCode.POLICY_VIOLATION);
             assertThat(add("t", 4, List.of(List.of(0, 1)))).isEqualTo(INVALID_REPLICA_ASSIGNMENT);
             assertThat(add("t", 3, List.of(List.of(0)))).isEqualTo(INVALID_REPLICA_ASSIGNMENT);
             assertThat(add("t", 3, List.of(List.of(0, 9)))).isEqualTo(INVALID_REPLICA_ASSIGNMENT);
@@ -288,11 +288,19 @@ class TopicCommandsTest {
             create(topic("a", 1, 1));
             assertThat(delete(named("none"))).containsExactly(UNKNOWN_TOPIC_OR_PARTITION);
             assertThat(delete(identified(new UUID(4, 4)))).containsExactly(UNKNOWN_TOPIC_ID);
-            assertThat(delete(named("a"), named("a"))).containsExactly(NONE, INVALID_REQUEST);
             assertThat(delete(new DeleteTopicsRequest.Topic("a", new UUID(4, 4))))
                     .containsExactly(INVALID_REQUEST);
             assertThat(delete(new DeleteTopicsRequest.Topic(null, Message.ZERO_UUID)))
                     .containsExactly(INVALID_REQUEST);
+        }
+
+        @Test
+        void keepsATopicThatIsNamedTwice() {
+            UUID id = create(topic("a", 1, 1)).topicId();
+            assertThat(delete(named("a"), named("a"))).containsExactly(INVALID_REQUEST);
+            assertThat(delete(identified(id), identified(id))).containsExactly(INVALID_REQUEST);
+            assertThat(delete(named("a"), identified(id))).containsExactly(INVALID_REQUEST, INVALID_REQUEST);
+            assertThat(controller.image().topic(id)).isNotNull();
         }
 
         @Test

@@ -103,7 +103,9 @@ final class AllowedDifferences {
         }
 
         private static boolean holds(String condition, Difference difference) {
-            return Arrays.stream(condition.split(" or ", -1)).anyMatch(choice -> choice.equals(difference.error()))
+            return Arrays.stream(condition.split(" or ", -1))
+                            .anyMatch(choice -> choice.equals(difference.error())
+                                    || difference.exchange().conditions().contains(choice))
                     || (condition.equals("an error") && !difference.error().equals("NONE"))
                     || difference.exchange().conditions().contains(condition);
         }

@@ -10,6 +10,7 @@ import io.flotilla.itests.differential.client.Prefixes;
 import io.flotilla.itests.real.Await;
 import io.flotilla.itests.real.FreePorts;
 import io.flotilla.itests.real.TestDirectory;
+import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -33,7 +34,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** One Kafka broker, in a process of its own, and one Flotilla broker, in this one, with equal settings. */
 final class Brokers implements AutoCloseable {
-    private static final String CLUSTER_ID = "ZGlmZmVyZW50aWFsLXRlcw";
     /** Applied to both. Each line makes a test quicker, suits a single broker, or levels a default that differs on purpose. */
     private static final String SETTINGS = """
             node.id=1
@@ -54,6 +54,13 @@ final class Brokers implements AutoCloseable {
             group.consumer.assignment.interval.ms=0
             group.share.assignment.interval.ms=0
             group.streams.assignment.interval.ms=0
+            group.consumer.session.timeout.ms=3600000
+            group.consumer.max.session.timeout.ms=3600000
+            group.share.session.timeout.ms=3600000
+            group.share.max.session.timeout.ms=3600000
+            group.streams.session.timeout.ms=3600000
+            group.streams.max.session.timeout.ms=3600000
+            offsets.retention.check.interval.ms=86400000
             """;
 
     private static final String KAFKA_SETTINGS = """
@@ -66,11 +73,11 @@ final class Brokers implements AutoCloseable {
             share.coordinator.state.topic.min.isr=1
             num.network.threads=1
             log.initial.task.delay.ms=86400000
-            log.index.size.max.bytes=4096
             listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
             listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
             """;
 
+    private final ResourceLeakDetector.Level leakDetection = ResourceLeakDetector.getLevel();
     private Process kafkaProcess;
     private Broker broker;
     private Endpoint kafka;
@@ -99,6 +106,8 @@ final class Brokers implements AutoCloseable {
     }
 
     private void startBoth() throws Exception {
+        // A stack trace for each access to a buffer would cost more than all else.
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.SIMPLE);
         int[] ports = FreePorts.find(5);
         Integer running = Integer.getInteger("flotilla.differential.kafka");
         if (running == null) {
@@ -108,7 +117,7 @@ final class Brokers implements AutoCloseable {
             ports[1] = running + 1;
         }
         Map<String, String> settings = settings(ports[2], ports[3], TestDirectory.empty("differential-flotilla"));
-        settings.put("cluster.id", CLUSTER_ID);
+        settings.put("cluster.id", Endpoint.CLUSTER_ID);
         settings.put("metrics.listener", "127.0.0.1:0");
         broker = Broker.start(BrokerConfig.of(settings));
         broker.ready().get(60, TimeUnit.SECONDS);
@@ -160,13 +169,17 @@ final class Brokers implements AutoCloseable {
         settings.put(
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
-        settings.put("controller.quorum.voters", "1@127.0.0.1:" + controllerPort);
+        settings.put("controller.quorum.bootstrap.servers", "127.0.0.1:" + controllerPort);
         settings.put("metric.reporters", TelemetrySink.class.getName());
         Path file = directory.resolve("server.properties");
         try (Writer writer = Files.newBufferedWriter(file)) {
             settings.store(writer, null);
         }
-        if (StorageTool.execute(new String[] {"format", "--cluster-id=" + CLUSTER_ID, "--config=" + file}, System.out)
+        if (StorageTool.execute(
+                        new String[] {
+                            "format", "--standalone", "--cluster-id=" + Endpoint.CLUSTER_ID, "--config=" + file
+                        },
+                        System.out)
                 != 0) {
             throw new IOException("Kafka could not format " + directory);
         }
@@ -240,5 +253,6 @@ final class Brokers implements AutoCloseable {
         if (broker != null) {
             broker.shutdown();
         }
+        ResourceLeakDetector.setLevel(leakDetection);
     }
 }

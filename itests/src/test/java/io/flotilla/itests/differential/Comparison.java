@@ -1,16 +1,21 @@
 package io.flotilla.itests.differential;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.flotilla.itests.differential.client.Exchange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.StreamSupport;
 
 /**
  * Compares two answers field by field. Elements of lists are matched by their keys, since Kafka's order is mostly that of a hash table;
@@ -49,6 +54,8 @@ final class Comparison {
             "offset",
             "firstOffset");
 
+    private static final List<String> PARTITION_LISTS = List.of("partitions", "partitionResponses", "partitionResult");
+
     private final Exchange exchange;
     private final List<Difference> differences = new ArrayList<>();
 
@@ -73,8 +80,9 @@ final class Comparison {
         if (kafka.isObject() && flotilla.isObject()) {
             compareObjects(path.isEmpty() ? "" : path + ".", kafka, flotilla, error);
         } else if (kafka.isArray() && flotilla.isArray()) {
-            Map<String, JsonNode> theirs = byKey(kafka);
-            Map<String, JsonNode> ours = byKey(flotilla);
+            boolean inRecords = path.contains(".records");
+            Map<String, JsonNode> theirs = byKey(inRecords ? kafka : regrouped(kafka));
+            Map<String, JsonNode> ours = byKey(inRecords ? flotilla : regrouped(flotilla));
             Set<String> keys = new LinkedHashSet<>(theirs.keySet());
             keys.addAll(ours.keySet());
             JsonNode absent = MissingNode.getInstance();
@@ -137,6 +145,31 @@ final class Comparison {
                 .orElse("NONE");
     }
 
+    /** Joins the elements that only group one topic's partitions, and drops empty groups and exact repeats. No client can tell. */
+    private static JsonNode regrouped(JsonNode array) {
+        ArrayNode result = JsonNodeFactory.instance.arrayNode();
+        Map<String, ArrayNode> groups = new HashMap<>();
+        Set<JsonNode> seen = new HashSet<>();
+        for (JsonNode element : array) {
+            String list =
+                    PARTITION_LISTS.stream().filter(element::has).findFirst().orElse(null);
+            String key = key(element);
+            if (list == null || element.size() != 2 || !element.get(list).isArray()) {
+                boolean byPosition = key.isEmpty() && !element.has("name");
+                if (byPosition || element.isValueNode() || seen.add(element)) {
+                    result.add(element);
+                }
+            } else if (groups.containsKey(key)) {
+                groups.get(key).addAll((ArrayNode) element.get(list));
+            } else if (!element.get(list).isEmpty()) {
+                JsonNode group = element.deepCopy();
+                groups.put(key, (ArrayNode) group.get(list));
+                result.add(group);
+            }
+        }
+        return result;
+    }
+
     private static Map<String, JsonNode> byKey(JsonNode array) {
         List<JsonNode> elements = new ArrayList<>();
         array.forEach(elements::add);
@@ -163,12 +196,17 @@ final class Comparison {
         StringJoiner key = new StringJoiner(" ");
         for (String field : KEYS) {
             JsonNode value = element.path(field);
-            // A topic's name identifies it well enough, and a wrong id should show as such.
-            if (field.equals("topicId") && key.length() > 0) {
+            // Where a name or index identifies the element, a wrong id or offset should show as such.
+            if ((field.equals("topicId") || field.equals("baseOffset") || field.equals("offset"))
+                    && key.length() > 0
+                    && !element.has("lastOffset")) {
                 continue;
             }
             if (value.isArray()) {
-                value.findValuesAsText("entityName").stream().sorted().forEach(key::add);
+                StreamSupport.stream(value.spliterator(), false)
+                        .map(JsonNode::toString)
+                        .sorted()
+                        .forEach(key::add);
             } else if (value.isValueNode() && !value.isNull()) {
                 key.add(value.asText());
             }

@@ -26,8 +26,8 @@ record Difference(Exchange exchange, String path, String kafka, String flotilla,
 
     /** Equal for differences that probably have one cause. */
     String signature() {
-        String where =
-                exchange.api().name + " " + (path.contains("onfigs[") ? path.replaceFirst("\\[[^\\]]*]", "") : field());
+        String where = exchange.api().name + (exchange.conditions().isEmpty() ? "" : " " + exchange.conditions()) + " "
+                + (path.contains("onfigs[") ? path.replaceFirst("\\[[^\\]]*]", "") : field());
         return isErrorCode()
                 ? where + ": " + kafka + ", not " + flotilla
                 : where + " with " + error + ": " + shape(kafka) + ", not " + shape(flotilla);

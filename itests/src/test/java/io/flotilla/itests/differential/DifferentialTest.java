@@ -5,6 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.itests.differential.Search.Finding;
 import io.flotilla.itests.differential.client.Endpoint;
 import io.flotilla.itests.differential.client.Family;
+import io.flotilla.itests.differential.steps.AclSteps;
+import io.flotilla.itests.differential.steps.ClusterSteps;
+import io.flotilla.itests.differential.steps.ConfigSteps;
+import io.flotilla.itests.differential.steps.FetchSteps;
+import io.flotilla.itests.differential.steps.LoginSteps;
+import io.flotilla.itests.differential.steps.ProduceSteps;
+import io.flotilla.itests.differential.steps.QuotaSteps;
+import io.flotilla.itests.differential.steps.TelemetrySteps;
 import io.flotilla.itests.differential.steps.TopicSteps;
 import io.flotilla.itests.real.TestDirectory;
 import java.nio.file.Files;
@@ -32,7 +40,16 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 @Timeout(value = 35, unit = TimeUnit.MINUTES)
 class DifferentialTest {
-    private static final List<Family> FAMILIES = List.of(new TopicSteps());
+    private static final List<Family> FAMILIES = List.of(
+            new TopicSteps(),
+            new ProduceSteps(),
+            new FetchSteps(),
+            new ConfigSteps(),
+            new AclSteps(),
+            new QuotaSteps(),
+            new LoginSteps(),
+            new ClusterSteps(),
+            new TelemetrySteps());
 
     private static final long FIRST_SEED = Long.getLong("flotilla.seed", 1);
     private static final String STEPS = System.getProperty("flotilla.differential.steps", "");

@@ -50,6 +50,10 @@ final class Episode implements AutoCloseable {
         return new Outcome(theirs.subList(0, shared), ours.subList(0, shared), differences);
     }
 
+    private boolean wasPlayed(Family family) {
+        return steps.stream().anyMatch(step -> step.family().equals(family));
+    }
+
     List<Step> steps() {
         return List.copyOf(steps);
     }
@@ -58,7 +62,7 @@ final class Episode implements AutoCloseable {
     public void close() {
         for (Client client : List.of(kafka, flotilla)) {
             try (client) {
-                families.forEach(family -> family.cleanUp(client));
+                families.stream().filter(this::wasPlayed).forEach(family -> family.cleanUp(client));
                 Leftovers.remove(client);
             }
         }

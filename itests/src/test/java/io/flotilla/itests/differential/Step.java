@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * @param index its place in the sequence that the seed draws
  * @param seed decides all its choices
  */
-record Step(int index, StepKind kind, long seed) {
+record Step(int index, Family family, StepKind kind, long seed) {
     /** For this many steps, a sequence keeps to one family. */
     private static final int STRETCH = 60;
 
@@ -26,7 +26,7 @@ record Step(int index, StepKind kind, long seed) {
                 focus = families.get(random.nextInt(families.size()));
             }
             Family family = random.nextInt(5) == 0 ? families.get(random.nextInt(families.size())) : focus;
-            steps.add(new Step(index, kindOf(family, random), random.nextLong()));
+            steps.add(new Step(index, family, kindOf(family, random), random.nextLong()));
         }
         return steps;
     }

@@ -84,32 +84,29 @@ public final class AlterReplicaLogDirsHandler
                 asked(request).stream().map(asked -> new Answer(asked, error)).toList());
     }
 
+    /** A partition that is named twice goes to the last of its directories. */
     private static List<Asked> asked(AlterReplicaLogDirsRequest request) {
-        List<Asked> all = new ArrayList<>();
+        Map<Map.Entry<String, Integer>, Asked> all = new LinkedHashMap<>();
         request.dirs().forEach(dir -> dir.topics().forEach(topic -> topic.partitions()
-                .forEach(partition -> all.add(new Asked(topic.name(), partition, dir.path())))));
-        return all;
+                .forEach(partition ->
+                        all.put(Map.entry(topic.name(), partition), new Asked(topic.name(), partition, dir.path())))));
+        return List.copyOf(all.values());
     }
 
     private CompletableFuture<Answer> move(Asked asked) {
-        TopicInfo topic = metadata.image().topic(asked.topic());
         LogDirectory directory = null;
-        ErrorCode refusal = ErrorCode.NONE;
-        if (topic == null || !topic.hasPartition(asked.partition())) {
-            refusal = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-        } else {
-            try {
-                Path path = Path.of(asked.path());
-                directory = path.isAbsolute() ? directories.at(path) : null;
-                refusal = directory != null
-                        ? ErrorCode.NONE
-                        : directories.isUnusable(path) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.LOG_DIR_NOT_FOUND;
-            } catch (InvalidPathException e) {
-                refusal = ErrorCode.LOG_DIR_NOT_FOUND;
-            }
+        ErrorCode refusal = ErrorCode.LOG_DIR_NOT_FOUND;
+        try {
+            Path path = Path.of(asked.path());
+            directory = path.isAbsolute() ? directories.at(path) : null;
+            refusal = directories.isUnusable(path) ? ErrorCode.KAFKA_STORAGE_ERROR : refusal;
+        } catch (InvalidPathException e) {
+            // No directory has such a name.
         }
-        if (refusal != ErrorCode.NONE) {
-            return CompletableFuture.completedFuture(new Answer(asked, refusal));
+        TopicInfo topic = metadata.image().topic(asked.topic());
+        if (directory == null || topic == null || !topic.hasPartition(asked.partition())) {
+            return CompletableFuture.completedFuture(
+                    new Answer(asked, directory == null ? refusal : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
         }
         return moves.ask(new PartitionId(topic.id(), asked.partition()), directory)
                 .thenApply(error -> new Answer(asked, error));

@@ -70,6 +70,9 @@ public final class BrokerLoggers {
         if (change.configOperation() != SET && change.configOperation() != DELETE) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "A log level can only be set or deleted");
         }
+        if (change.configOperation() == SET && change.value() == null) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "Logger '" + change.name() + "' needs a level");
+        }
         if (!loggers.contains(change.name())) {
             throw new ApiException(
                     ErrorCode.INVALID_CONFIG,
@@ -79,7 +82,7 @@ public final class BrokerLoggers {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "The root logger's level cannot be deleted; set it instead");
         }
-        if (change.configOperation() == SET && (change.value() == null || !LEVELS.contains(change.value()))) {
+        if (change.configOperation() == SET && !LEVELS.contains(change.value())) {
             throw new ApiException(
                     ErrorCode.INVALID_CONFIG,
                     "'" + change.value() + "' is no log level; use one of " + String.join(", ", LEVELS));

@@ -46,7 +46,6 @@ public final class DescribeClusterHandler implements Handler<DescribeClusterRequ
         return DescribeClusterResponse.builder()
                 .errorCode(error.code())
                 .errorMessage(message)
-                .endpointType(request.endpointType())
                 .build();
     }
 

@@ -182,8 +182,7 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
     private static DescribeConfigsResponse.Resource.Builder result(Resource resource) {
         return DescribeConfigsResponse.Resource.builder()
                 .resourceType(resource.resourceType())
-                .resourceName(resource.resourceName())
-                .errorMessage(null);
+                .resourceName(resource.resourceName());
     }
 
     private static DescribeConfigsResponse.Resource failed(Resource resource, ErrorCode error, String message) {

@@ -84,14 +84,14 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
 
     private DescribeQuorumResponse describe(RequestContext context, DescribeQuorumRequest request, Replica log) {
         MetadataImage image = metadata.image();
-        boolean withDirectories = context.apiVersion() >= FIRST_VERSION_WITH_DIRECTORIES;
+        boolean known = asksForMetadataOnly(request);
+        boolean withDirectories = known && context.apiVersion() >= FIRST_VERSION_WITH_DIRECTORIES;
         IntFunction<UUID> directories = broker -> withDirectories ? directory(image, broker) : Message.ZERO_UUID;
         List<DescribeQuorumResponse.Topic> topics = new ArrayList<>();
         for (DescribeQuorumRequest.Topic topic : request.topics()) {
             List<DescribeQuorumResponse.Partition> partitions = new ArrayList<>();
             for (DescribeQuorumRequest.Partition partition : topic.partitions()) {
-                boolean known =
-                        topic.topicName().equals(TopicNames.CLUSTER_METADATA) && partition.partitionIndex() == 0;
+
                 partitions.add(known ? group(log, directories) : unknown(partition.partitionIndex()));
             }
             topics.add(new DescribeQuorumResponse.Topic(topic.topicName(), partitions));
@@ -104,6 +104,12 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
                     .toList());
         }
         return response.build();
+    }
+
+    private static boolean asksForMetadataOnly(DescribeQuorumRequest request) {
+        return request.topics()
+                .equals(List.of(new DescribeQuorumRequest.Topic(
+                        TopicNames.CLUSTER_METADATA, List.of(new DescribeQuorumRequest.Partition(0)))));
     }
 
     private static UUID directory(MetadataImage image, int broker) {
@@ -135,7 +141,6 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
                     .put(peer.node(), replica(peer.node(), end, peer.up() ? now : NEVER, caughtUp, directories));
         }
         return DescribeQuorumResponse.Partition.builder()
-                .errorMessage(null)
                 .leaderId(status.nodeId())
                 .leaderEpoch(status.term())
                 .highWatermark(log.highWatermark())

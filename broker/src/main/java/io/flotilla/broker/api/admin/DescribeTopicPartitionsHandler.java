@@ -54,6 +54,13 @@ public final class DescribeTopicPartitionsHandler
             return CompletableFuture.failedFuture(
                     new ApiException(ErrorCode.INVALID_REQUEST, "The cursor's partition must not be negative"));
         }
+        if (request.cursor() != null
+                && !request.topics().isEmpty()
+                && request.topics().stream()
+                        .noneMatch(topic -> topic.name().equals(request.cursor().topicName()))) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    ErrorCode.INVALID_REQUEST, "The cursor's topic must be among the requested topics"));
+        }
         return CompletableFuture.completedFuture(page(request, context.permissions()));
     }
 
@@ -82,13 +89,18 @@ public final class DescribeTopicPartitionsHandler
         int left = Math.max(1, Math.min(maxPartitions, request.responsePartitionLimit()));
         List<Topic> topics = new ArrayList<>();
         Cursor next = null;
-        while (next == null && names.hasNext()) {
+        // Every page lists the requested topics that are denied.
+        while (names.hasNext() && (next == null || !request.topics().isEmpty())) {
             String name = names.next();
             if (!permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
                 topics.add(Topic.builder()
                         .name(name)
                         .errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
                         .build());
+                continue;
+            }
+            if (next != null || left == 0) {
+                next = next == null ? new Cursor(name, 0) : next;
                 continue;
             }
             int operations = permissions.operations(ResourceType.TOPIC, name);
@@ -99,13 +111,9 @@ public final class DescribeTopicPartitionsHandler
             }
             int first = cursor != null && cursor.topicName().equals(name) ? cursor.partitionIndex() : 0;
             int end = (int) Math.min(topic.partitions(), (long) first + left);
-            if (left == 0) {
-                next = new Cursor(name, first);
-            } else {
-                topics.add(described(topic, first, end, operations));
-                left -= Math.max(0, end - first);
-                next = end < topic.partitions() ? new Cursor(name, end) : null;
-            }
+            topics.add(described(topic, first, end, operations));
+            left -= Math.max(0, end - first);
+            next = end < topic.partitions() ? new Cursor(name, end) : null;
         }
         return DescribeTopicPartitionsResponse.builder()
                 .topics(topics)

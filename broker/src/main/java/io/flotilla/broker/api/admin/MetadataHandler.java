@@ -73,6 +73,12 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
             return CompletableFuture.failedFuture(
                     new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, "this broker has no cluster metadata yet"));
         }
+        if (context.apiVersion() < NULLABLE_NAMES
+                && request.topics() != null
+                && request.topics().stream().anyMatch(topic -> byId(topic) || topic.name() == null)) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    ErrorCode.INVALID_REQUEST, "asking by topic id needs Metadata version " + NULLABLE_NAMES));
+        }
         Map<String, ErrorCode> outcomes = new TreeMap<>();
         List<String> missing = new ArrayList<>();
         if (autoCreate && request.allowAutoTopicCreation()) {
@@ -130,7 +136,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
             return List.of();
         }
         MetadataImage image = cluster.image();
-        return request.topics().stream()
+        return asked(request).stream()
                 .filter(topic -> !byId(topic) && topic.name() != null)
                 .map(MetadataRequest.Topic::name)
                 .filter(name -> image.topic(name) == null && TopicNames.problem(name) == null)
@@ -148,7 +154,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
                     .filter(topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()))
                     .forEach(topic -> topics.add(described(context, request, topic)));
         } else {
-            for (MetadataRequest.Topic asked : new LinkedHashSet<>(request.topics())) {
+            for (MetadataRequest.Topic asked : asked(request)) {
                 TopicInfo topic = byId(asked) ? image.topic(asked.topicId()) : named(image, asked.name());
                 String name = topic != null ? topic.name() : byId(asked) ? null : asked.name();
                 if (name != null && !context.permissions().check(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
@@ -180,6 +186,15 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
     private static boolean asksForAll(RequestContext context, MetadataRequest request) {
         return request.topics() == null
                 || context.apiVersion() == 0 && request.topics().isEmpty();
+    }
+
+    /** The distinct topics of a request. As in Kafka, one id makes it ignore all names. */
+    private static List<MetadataRequest.Topic> asked(MetadataRequest request) {
+        List<MetadataRequest.Topic> ids = request.topics().stream()
+                .filter(MetadataHandler::byId)
+                .map(topic -> new MetadataRequest.Topic(topic.topicId(), null))
+                .toList();
+        return List.copyOf(new LinkedHashSet<>(ids.isEmpty() ? request.topics() : ids));
     }
 
     private static boolean byId(MetadataRequest.Topic asked) {
@@ -250,9 +265,8 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
     /** With what is allowed, if asked for; on missing topics too, as in Kafka: clients read it before the error. */
     private static MetadataResponse.Topic withOperations(
             RequestContext context, MetadataRequest request, String name, MetadataResponse.Topic.Builder topic) {
-        if (request.includeTopicAuthorizedOperations()) {
-            topic.topicAuthorizedOperations(
-                    context.permissions().operations(ResourceType.TOPIC, name == null ? "" : name));
+        if (request.includeTopicAuthorizedOperations() && name != null) {
+            topic.topicAuthorizedOperations(context.permissions().operations(ResourceType.TOPIC, name));
         }
         return topic.build();
     }

@@ -17,7 +17,9 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteRecordsResponse;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -48,7 +50,7 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
     public CompletableFuture<DeleteRecordsResponse> handle(RequestContext context, DeleteRecordsRequest request) {
         MetadataImage image = partitions.image();
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
-        return PartitionCalls.gather(request.topics(), topic -> {
+        return PartitionCalls.gather(withoutRepeats(request), topic -> {
                     TopicInfo info = image.topic(topic.name());
                     return PartitionCalls.gather(topic.partitions(), asked -> delete(info, asked, deadlineNanos))
                             .thenApply(answers -> new DeleteRecordsResponse.Topic(topic.name(), answers));
@@ -60,9 +62,12 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
             TopicInfo topic, DeleteRecordsRequest.Partition asked, long deadlineNanos) {
         Partitions.Found found = partitions.find(topic, false, asked.partitionIndex());
         ErrorCode refusal = found.error();
-        if (topic != null && (topic.internal() || partitions.image().isReserved(topic))) {
+        if (found.id() == null) {
+            return CompletableFuture.completedFuture(answer(asked, NO_LOW_WATERMARK, refusal));
+        }
+        if (topic.internal() || partitions.image().isReserved(topic)) {
             refusal = ErrorCode.INVALID_TOPIC_EXCEPTION;
-        } else if (topic != null && DeletionProtection.isOn(topic.configs())) {
+        } else if (DeletionProtection.isOn(topic.configs())) {
             refusal = ErrorCode.POLICY_VIOLATION;
         } else if (refusal == ErrorCode.NONE && isOnlyCompacted(found.replica().config())) {
             refusal = ErrorCode.POLICY_VIOLATION;
@@ -72,6 +77,19 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
         }
         Replica replica = found.replica();
         return PartitionCalls.ask(replica, () -> delete(replica, asked, deadlineNanos));
+    }
+
+    /** Of a partition's offsets, the last counts. */
+    private static List<DeleteRecordsRequest.Topic> withoutRepeats(DeleteRecordsRequest request) {
+        Map<String, Map<Integer, DeleteRecordsRequest.Partition>> byTopic = new LinkedHashMap<>();
+        for (DeleteRecordsRequest.Topic topic : request.topics()) {
+            var byIndex = byTopic.computeIfAbsent(topic.name(), name -> new LinkedHashMap<>());
+            topic.partitions().forEach(partition -> byIndex.put(partition.partitionIndex(), partition));
+        }
+        return byTopic.entrySet().stream()
+                .map(topic -> new DeleteRecordsRequest.Topic(
+                        topic.getKey(), List.copyOf(topic.getValue().values())))
+                .toList();
     }
 
     private static boolean isOnlyCompacted(TopicConfig config) {

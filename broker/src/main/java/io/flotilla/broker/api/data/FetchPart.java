@@ -374,8 +374,10 @@ final class FetchPart {
             found.replica().traffic().fetched(records.readableBytes());
             answer.highWatermark(committed)
                     .lastStableOffset(stable)
-                    .abortedTransactions(aborted)
                     .logStartOffset(found.replica().logStartOffset());
+        }
+        if (found.error() == ErrorCode.NONE) {
+            answer.abortedTransactions(readCommitted && error == ErrorCode.NONE ? aborted : null);
         }
         if (diverging != null) {
             answer.divergingEpoch(diverging);

@@ -101,9 +101,6 @@ final class FetchSession {
 
     /** Takes over what a request adds, changes and forgets. */
     void update(FetchRequest request) {
-        for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
-            topic.partitions().forEach(index -> wanted.remove(new Key(topic.topic(), topic.topicId(), index)));
-        }
         for (FetchRequest.Topic topic : request.topics()) {
             for (FetchRequest.Partition partition : topic.partitions()) {
                 Key key = new Key(topic.topic(), topic.topicId(), partition.partition());
@@ -114,6 +111,9 @@ final class FetchSession {
                     known.request = partition;
                 }
             }
+        }
+        for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
+            topic.partitions().forEach(index -> wanted.remove(new Key(topic.topic(), topic.topicId(), index)));
         }
     }
 

@@ -95,6 +95,10 @@ public final class FetchSessions {
             sessions.remove(session.id(), session);
             return new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
+        if (session.size() == 0) {
+            sessions.remove(session.id(), session);
+            return new Opened.Session(session, true, NO_SESSION);
+        }
         return new Opened.Session(session, true, session.id());
     }
 

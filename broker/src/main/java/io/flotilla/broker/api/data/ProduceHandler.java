@@ -116,7 +116,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                 }
                 Partitions.Found found = !allowed
                         ? Partitions.Found.DENIED
-                        : forbidden
+                        : forbidden && info.hasPartition(partition.index())
                                 ? new Partitions.Found(null, null, ErrorCode.INVALID_TOPIC_EXCEPTION)
                                 : partitions.find(info, byId, partition.index());
                 produce(context, info, partition, found, deadline, slot++, answers);
@@ -373,6 +373,22 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     .build();
         }
 
+        /** As in Kafka, a batch that the log itself refuses also learns where the log starts. */
+        private long logStartOffset(PartitionId id, ProduceResult result) {
+            boolean byLog =
+                    switch (result.error()) {
+                        case OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_TIMESTAMP, INVALID_RECORD -> true;
+                        case INVALID_PRODUCER_EPOCH -> request.transactionalId() == null;
+                        default -> false;
+                    };
+            Replica replica = byLog && id != null
+                    ? partitions
+                            .find(partitions.image().topic(id.topicId()), true, id.partition())
+                            .replica()
+                    : null;
+            return replica == null ? result.logStartOffset() : replica.logStartOffset();
+        }
+
         private ProduceResponse.Partition answer(
                 int index, PartitionId id, ProduceResult result, Map<Integer, ProduceResponse.NodeEndpoint> endpoints) {
             ProduceResponse.Partition.Builder answer = ProduceResponse.Partition.builder()
@@ -380,7 +396,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     .errorCode(result.error().code())
                     .baseOffset(result.baseOffset())
                     .logAppendTimeMs(result.logAppendTime())
-                    .logStartOffset(result.logStartOffset())
+                    .logStartOffset(logStartOffset(id, result))
                     .errorMessage(result.message());
             if (!result.records().isEmpty()) {
                 answer.recordErrors(result.records().stream()

@@ -54,7 +54,7 @@ public final class DescribeClientQuotasHandler
             }
         });
         return CompletableFuture.completedFuture(
-                new DescribeClientQuotasResponse(0, ErrorCode.NONE.code(), null, entries));
+                new DescribeClientQuotasResponse(0, ErrorCode.NONE.code(), "", entries));
     }
 
     private static boolean matches(Map<String, Predicate<String>> filter, Map<String, String> names) {

@@ -69,10 +69,8 @@ public final class DescribeAclsHandler implements Handler<DescribeAclsRequest, D
         List<DescribeAclsResponse.Resource> resources = new ArrayList<>();
         byPattern.forEach((pattern, acls) -> resources.add(
                 new DescribeAclsResponse.Resource(pattern.type().code(), pattern.name(), pattern.patternType(), acls)));
-        return CompletableFuture.completedFuture(DescribeAclsResponse.builder()
-                .errorMessage(null)
-                .resources(resources)
-                .build());
+        return CompletableFuture.completedFuture(
+                DescribeAclsResponse.builder().resources(resources).build());
     }
 
     private static AclFilter filter(DescribeAclsRequest request) {

@@ -51,8 +51,8 @@ public final class DescribeUserScramCredentialsHandler
                             ? failed(name, ErrorCode.DUPLICATE_RESOURCE, "The request names this user twice")
                             : describe(name, users));
         }
-        return CompletableFuture.completedFuture(new DescribeUserScramCredentialsResponse(
-                0, ErrorCode.NONE.code(), null, List.copyOf(results.values())));
+        return CompletableFuture.completedFuture(
+                new DescribeUserScramCredentialsResponse(0, ErrorCode.NONE.code(), "", List.copyOf(results.values())));
     }
 
     @Override
@@ -81,7 +81,7 @@ public final class DescribeUserScramCredentialsHandler
                 .toList();
         return credentials.isEmpty()
                 ? failed(name, ErrorCode.RESOURCE_NOT_FOUND, "The user has no SCRAM credential")
-                : new Result(name, ErrorCode.NONE.code(), null, credentials);
+                : new Result(name, ErrorCode.NONE.code(), "", credentials);
     }
 
     private static Result failed(String name, ErrorCode error, String message) {

@@ -95,6 +95,7 @@ public final class GroupKeys {
     public static final String STICKY = "sticky";
 
     public static final GroupKey<String> STREAMS_ASSIGNOR = plain(Property.oneOf("streams.assignor.name", STICKY)
+            .byDefault(STICKY)
             .doc("The assignor of a streams group. Flotilla has one, and loads no others."));
 
     /** The keys that brokers below format version 4 do not know. */

@@ -177,7 +177,7 @@ class DescribeConfigsHandlerTest {
     /** @param keys none for all */
     private List<Config> describe(byte type, String name, String... keys) {
         DescribeConfigsResponse.Resource result = result(type, name, keys);
-        assertThat(result.errorMessage()).isNull();
+        assertThat(result.errorMessage()).isEmpty();
         return result.configs();
     }
 

@@ -128,7 +128,8 @@ class MetadataHandlerTest {
         assertThat(error(NEWEST, byName(false, "none"))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(error(NEWEST, byName("bad name"))).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
         for (int version = 10; version <= NEWEST; version++) {
-            assertThat(error(version, byId(new UUID(6, 6)))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID);
+            assertThat(error(version, byId(new UUID(6, 6))))
+                    .isEqualTo(version < 12 ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_TOPIC_ID);
         }
         assertThat(cluster.asked).isEmpty();
     }
@@ -228,7 +229,7 @@ class MetadataHandlerTest {
             AdminFixture.assertWritable(
                     handler.error(cluster.context(version), byName("t"), ErrorCode.UNKNOWN_SERVER_ERROR, "something"),
                     (short) version);
-            if (version >= 10) {
+            if (version >= 12) {
                 assertThat(only(ask(version, byId(topic.id()))).name()).isEqualTo("t");
             }
         }

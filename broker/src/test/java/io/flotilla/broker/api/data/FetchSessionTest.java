@@ -134,6 +134,19 @@ class FetchSessionTest {
     }
 
     @Test
+    void forgettingWinsOverAddingAndASessionEndsWithItsLastPartition() {
+        int session = newSession();
+        FetchRequest.ForgottenTopic both = FetchRequest.ForgottenTopic.builder()
+                .topic(TWO)
+                .topicId(TestCluster.topicId(TWO))
+                .partitions(List.of(0, 1))
+                .build();
+        FetchResponse last = fetch(request(session, 1, two(0, 0)).forgottenTopicsData(List.of(both)));
+        assertThat(last.sessionId()).isZero();
+        assertThat(sessions.size()).isZero();
+    }
+
+    @Test
     void aSessionThatOutgrowsItsLimitEndsAndTheClientFetchesWithoutOne() {
         int session = ((Opened.Session) open(request(0, 0, two(0, 0, 1)))).responseId();
         FetchRequest.Topic more =

@@ -55,7 +55,7 @@ class ReadCommittedTest extends FetchFixture {
         assertThat(records(only(waiting))).hasSize(3).startsWith("1:aborted", "2:after");
         assertThat(only(waiting).abortedTransactions()).containsExactly(new AbortedTransaction(7, 1));
         assertThat(only(waiting).lastStableOffset()).isEqualTo(4);
-        assertThat(fetchNow(from(1)).abortedTransactions()).isEmpty();
+        assertThat(fetchNow(from(1)).abortedTransactions()).isNull();
     }
 
     @Test

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,6 +84,10 @@ public final class Client implements AutoCloseable {
         return prefix + shortName;
     }
 
+    public int port() {
+        return endpoint.port();
+    }
+
     public String guestPrincipal() {
         return "User:" + guest;
     }
@@ -137,6 +142,11 @@ public final class Client implements AutoCloseable {
         if (holds) {
             conditions.add(words);
         }
+    }
+
+    /** Marks the step's further requests if the list has an element twice. */
+    public void conditionOnRepeats(List<?> list, String words) {
+        condition(new HashSet<>(list).size() < list.size(), words);
     }
 
     /** Sends a request whose answer is compared. Kafka's classes refuse a field that the version lacks, unless it is ignorable. */

@@ -20,6 +20,7 @@ public record Endpoint(
         int firstLeaderEpoch,
         Map<ApiKeys, Versions> versions,
         UnaryOperator<ApiMessage> tamper) {
+    public static final String CLUSTER_ID = "ZGlmZmVyZW50aWFsLXRlcw";
     public static final int NODE_ID = 1;
     public static final String PASSWORD = "guest-s3cret";
     /** How many guests can log in with PLAIN. Each running sequence has its own, since ACLs on the cluster have no prefix. */

@@ -116,7 +116,9 @@ final class Normalizer {
     }
 
     private boolean isForeign(String text) {
-        return (!text.contains(prefix)
+        // Brokers create this topic when any sequence first needs it.
+        return text.equals("__share_group_state")
+                || (!text.contains(prefix)
                         && text.contains("zq")
                         && Prefixes.ANY.matcher(text).find())
                 || (!text.contains(guest)
@@ -151,6 +153,8 @@ final class Normalizer {
             return value < endpoint.firstLeaderEpoch()
                     ? TextNode.valueOf("<earlier>")
                     : IntNode.valueOf((int) value - endpoint.firstLeaderEpoch());
+        } else if (field.equals("finalizedFeaturesEpoch") && value >= 0) {
+            return TextNode.valueOf("<id>");
         } else if (field.equals("port") && (value == endpoint.port() || value == endpoint.saslPort())) {
             return TextNode.valueOf(value == endpoint.port() ? "<port>" : "<SASL port>");
         } else if (value > CLOCK_FROM_MS && value < CLOCK_TO_MS) {

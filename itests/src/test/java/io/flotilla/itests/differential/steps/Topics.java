@@ -31,6 +31,8 @@ public final class Topics {
 
     private final Map<Uuid, String> roles = new HashMap<>();
 
+    private final Map<String, Integer> incarnations = new HashMap<>();
+
     private Topics(Client client) {
         this.client = client;
     }
@@ -114,8 +116,17 @@ public final class Topics {
         }
     }
 
+    /** Kafka answers first, and then asks its controller on another channel than that of forwarded requests. So one barrier may overtake. */
+    void refreshAfterAutomaticCreation(List<String> topics) {
+        if (!topics.isEmpty()) {
+            client.settle();
+            refresh(topics);
+        }
+    }
+
     private void name(String topic) {
-        roles.putIfAbsent(id(topic), "topic " + roles.size());
+        String shortName = topic.substring(client.name("").length());
+        roles.computeIfAbsent(id(topic), id -> "topic " + shortName + incarnations.merge(topic, 1, Integer::sum));
         client.role(id(topic), roles.get(id(topic)));
     }
 
