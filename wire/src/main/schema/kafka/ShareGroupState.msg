@@ -19,3 +19,4 @@ data ShareSnapshotValue versions 0 flexible 0+
     lastOffset           int64
     deliveryState        int8
     deliveryCount        int16
+  topicPartitions        int32    tag 10000   # how many the topic had when this state was created, or 0; not in Kafka

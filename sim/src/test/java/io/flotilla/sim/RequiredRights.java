@@ -397,8 +397,11 @@ final class RequiredRights {
                         group(READ)),
                 row(
                         "SyncGroup",
-                        (topic, version) ->
-                                SyncGroupRequest.builder().groupId("g").build(),
+                        (topic, version) -> SyncGroupRequest.builder()
+                                .groupId("g")
+                                .protocolType("consumer")
+                                .protocolName("range")
+                                .build(),
                         group(READ)),
                 row(
                         "Heartbeat",

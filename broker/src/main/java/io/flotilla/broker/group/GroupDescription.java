@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record GroupDescription(
         String groupId, GroupState state, String protocolType, String protocol, List<MemberDescription> members) {
-    /** A member; metadata and assignment are empty unless the group is stable. */
+    /** A member; its metadata is empty unless the group is stable, and during a rebalance its assignment is the previous one. */
     @SuppressWarnings("ArrayRecordComponent")
     public record MemberDescription(
             String memberId,

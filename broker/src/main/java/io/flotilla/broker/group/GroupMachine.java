@@ -102,6 +102,9 @@ public final class GroupMachine implements CoordinatorMachine {
 
     /** Joins a group; answered when the rebalance is over. */
     public Outcome<JoinResult> join(JoinCommand command) {
+        if (command.groupId().isEmpty()) {
+            return Outcome.read(JoinResult.failed(command.member().memberId(), ErrorCode.INVALID_GROUP_ID));
+        }
         if (command.sessionTimeoutMs() < settings.minSessionTimeoutMs()
                 || command.sessionTimeoutMs() > settings.maxSessionTimeoutMs()) {
             return Outcome.read(JoinResult.failed(command.member().memberId(), ErrorCode.INVALID_SESSION_TIMEOUT));
@@ -115,7 +118,7 @@ public final class GroupMachine implements CoordinatorMachine {
             return mixed.join(command);
         }
         if (type.hasMembers(command.groupId()) || !type.commitsOffsets()) {
-            return Outcome.read(JoinResult.failed(command.member().memberId(), ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+            return Outcome.read(JoinResult.failed("", ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
         }
         return joins.join(command).after(type.tombstones(command.groupId()));
     }
@@ -366,7 +369,7 @@ public final class GroupMachine implements CoordinatorMachine {
                     member.clientId,
                     member.clientHost,
                     stable ? member.metadata(group.protocol) : Member.NO_ASSIGNMENT,
-                    stable ? member.assignment : Member.NO_ASSIGNMENT));
+                    member.assignment));
         }
         return new GroupDescription(
                 group.id, group.state(), text(group.protocolType), stable ? text(group.protocol) : "", members);

@@ -53,7 +53,7 @@ public interface GroupType {
 
     /**
      * Returns whether such groups commit offsets. Those that do expire with their last offset, and trade their id with classic groups
-     * while empty. Requests about offsets of the others fail with GROUP_ID_NOT_FOUND.
+     * while empty. The others have none, and refuse changes with GROUP_ID_NOT_FOUND.
      */
     boolean commitsOffsets();
 

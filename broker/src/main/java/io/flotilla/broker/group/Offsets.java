@@ -109,10 +109,7 @@ final class Offsets {
 
     ErrorCode mayFetch(String groupId, String memberId, int memberEpoch) {
         GroupType type = ids.typeOf(groupId);
-        if (type != null && !type.commitsOffsets()) {
-            return ErrorCode.GROUP_ID_NOT_FOUND;
-        }
-        return type == null || (memberId == null && memberEpoch < 0)
+        return type == null || !type.commitsOffsets() || (memberId == null && memberEpoch < 0)
                 ? ErrorCode.NONE
                 : type.checkFetch(groupId, memberId == null ? "" : memberId, memberEpoch);
     }
@@ -187,7 +184,7 @@ final class Offsets {
     Outcome<EachResult> delete(String groupId, List<TopicPartition> partitions) {
         Group group = groups.get(groupId);
         GroupType type = ids.typeOf(groupId);
-        ErrorCode error = type == null ? mayDelete(group) : mayFetch(groupId, null, Group.NO_GENERATION);
+        ErrorCode error = groupId.isEmpty() ? ErrorCode.INVALID_GROUP_ID : mayDelete(group, type);
         if (error != ErrorCode.NONE) {
             return Outcome.read(EachResult.failed(error));
         }
@@ -209,7 +206,10 @@ final class Offsets {
         return Outcome.ofMany(records, EachResult.of(results));
     }
 
-    private static ErrorCode mayDelete(Group group) {
+    private static ErrorCode mayDelete(Group group, GroupType type) {
+        if (type != null) {
+            return type.commitsOffsets() ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND;
+        }
         if (group == null) {
             return ErrorCode.GROUP_ID_NOT_FOUND;
         }

@@ -90,7 +90,12 @@ public final class TransactionMachine implements CoordinatorMachine {
             return defer(completions.await(id, () -> retry.apply(freshId)));
         }
         if (current.follows(client)) {
-            return Outcome.read(TxnResult.ok(current.producer()));
+            // A commit stays on record, because it decides transactions whose marker was lost.
+            return current.state() == TransactionState.COMPLETE_COMMIT
+                    ? Outcome.read(TxnResult.ok(current.producer()))
+                    : write(
+                            id,
+                            Transaction.empty(current.producerId(), current.epoch(), client.id(), timeoutMs, now()));
         }
         if (current.isExhausted() && freshId == Transaction.NO_ID) {
             return withFreshId(retry);

@@ -375,7 +375,7 @@ class RebalanceTest {
     }
 
     @Test
-    void describesMembersInFullOnlyWhileStable() {
+    void describesTheProtocolOnlyWhileStable() {
         bed.stabilize(a);
         GroupDescription stable = bed.describe();
         assertThat(stable.protocol()).isEqualTo("range");
@@ -385,6 +385,6 @@ class RebalanceTest {
         GroupDescription moving = bed.describe();
         assertThat(moving.state()).isEqualTo(GroupState.PREPARING_REBALANCE);
         assertThat(moving.protocol()).isEmpty();
-        assertThat(moving.members().get(0).assignment()).isEmpty();
+        assertThat(moving.members().get(0).assignment()).isEqualTo(GroupBed.bytes("for " + a.id));
     }
 }

@@ -30,6 +30,8 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** One Kafka broker, in a process of its own, and one Flotilla broker, in this one, with equal settings. */
@@ -170,6 +172,7 @@ final class Brokers implements AutoCloseable {
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
         settings.put("controller.quorum.bootstrap.servers", "127.0.0.1:" + controllerPort);
+        settings.put("group.streams.topology.description.plugin.class", TopologyStore.class.getName());
         settings.put("metric.reporters", TelemetrySink.class.getName());
         Path file = directory.resolve("server.properties");
         try (Writer writer = Files.newBufferedWriter(file)) {
@@ -228,6 +231,11 @@ final class Brokers implements AutoCloseable {
                                         .errorCode()
                                 == 0);
             }
+            // Producer id 0 is also the default of responses that name no producer, so no step may get it.
+            var init = new InitProducerIdRequestData().setTransactionalId(null);
+            Await.until(
+                    "a producer id",
+                    () -> client.quietly(init, InitProducerIdResponseData.class).errorCode() == 0);
             client.settle();
         }
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.itests.differential.Search.Finding;
 import io.flotilla.itests.differential.client.Endpoint;
 import io.flotilla.itests.differential.client.Family;
+import io.flotilla.itests.differential.groups.GroupFamily;
+import io.flotilla.itests.differential.groups.TransactionSteps;
 import io.flotilla.itests.differential.steps.AclSteps;
 import io.flotilla.itests.differential.steps.ClusterSteps;
 import io.flotilla.itests.differential.steps.ConfigSteps;
@@ -49,7 +51,12 @@ class DifferentialTest {
             new QuotaSteps(),
             new LoginSteps(),
             new ClusterSteps(),
-            new TelemetrySteps());
+            new TelemetrySteps(),
+            GroupFamily.classic(),
+            GroupFamily.consumer(),
+            GroupFamily.share(),
+            GroupFamily.streams(),
+            new TransactionSteps());
 
     private static final long FIRST_SEED = Long.getLong("flotilla.seed", 1);
     private static final String STEPS = System.getProperty("flotilla.differential.steps", "");

@@ -2,6 +2,7 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -38,7 +39,13 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
         MetadataImage image = partitions.image();
         return PartitionCalls.gather(request.topics(), topic -> {
                     TopicInfo info = image.topic(topic.name());
-                    return PartitionCalls.gather(topic.partitionIndexes(), partition -> describe(info, partition))
+                    String problem = TopicNames.problem(topic.name());
+                    return PartitionCalls.gather(
+                                    topic.partitionIndexes(),
+                                    partition -> problem == null
+                                            ? describe(info, partition)
+                                            : CompletableFuture.completedFuture(
+                                                    refused(partition, ErrorCode.INVALID_TOPIC_EXCEPTION, problem)))
                             .thenApply(answers -> new DescribeProducersResponse.Topic(topic.name(), answers));
                 })
                 .thenApply(DescribeProducersHandler::response);
@@ -47,7 +54,8 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
     private CompletableFuture<DescribeProducersResponse.Partition> describe(TopicInfo topic, int partition) {
         Partitions.Found found = partitions.find(topic, false, partition);
         if (found.error() != ErrorCode.NONE) {
-            return CompletableFuture.completedFuture(refused(partition, found.error(), null));
+            return CompletableFuture.completedFuture(
+                    refused(partition, found.error(), found.error().message()));
         }
         Replica replica = found.replica();
         return PartitionCalls.ask(replica, () -> CompletableFuture.completedFuture(describe(replica, partition)));

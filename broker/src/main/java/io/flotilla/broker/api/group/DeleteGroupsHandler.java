@@ -31,7 +31,7 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
     @Override
     public CompletableFuture<DeleteGroupsResponse> handle(RequestContext context, DeleteGroupsRequest request) {
         return PartitionCalls.gather(
-                        request.groupsNames(),
+                        request.groupsNames().stream().distinct().toList(),
                         id -> GroupCalls.part(
                                 coordinators.submit(id, machine -> machine.delete(id)),
                                 error -> result(id, error),
@@ -61,6 +61,7 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
             RequestContext context, DeleteGroupsRequest request, ErrorCode error, String message) {
         return DeleteGroupsResponse.builder()
                 .results(request.groupsNames().stream()
+                        .distinct()
                         .map(id -> result(id, error))
                         .toList())
                 .build();

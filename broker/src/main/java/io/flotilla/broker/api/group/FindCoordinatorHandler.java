@@ -24,6 +24,9 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     /** librdkafka asks with this version at most, whatever its own. */
     private static final int LIBRDKAFKA_UP_TO = 2;
 
+    /** Kafka's error message of a success, before version 4. */
+    private static final String FOUND = "NONE";
+
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
 
@@ -72,15 +75,15 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     }
 
     private FindCoordinatorResponse.Coordinator find(RequestContext context, byte type, String key) {
-        ResourceType resource = type == TRANSACTION ? ResourceType.TRANSACTIONAL_ID : ResourceType.GROUP;
-        if (!context.permissions().check(Operation.DESCRIBE, resource, key)) {
-            return nowhere(key, resource.denial(), resource.denial().message());
-        }
         if (type != GROUP && type != TRANSACTION) {
             return nowhere(
                     key,
                     ErrorCode.INVALID_REQUEST,
                     "this kind of group (key type " + type + ") is not supported by this broker yet");
+        }
+        ResourceType resource = type == TRANSACTION ? ResourceType.TRANSACTIONAL_ID : ResourceType.GROUP;
+        if (!context.permissions().check(Operation.DESCRIBE, resource, key)) {
+            return nowhere(key, resource.denial(), resource.denial().message());
         }
         try {
             BrokerInfo broker = (type == GROUP ? groups : transactions).coordinator(key);
@@ -129,7 +132,7 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     private static FindCoordinatorResponse single(FindCoordinatorResponse.Coordinator found) {
         return FindCoordinatorResponse.builder()
                 .errorCode(found.errorCode())
-                .errorMessage(found.errorMessage())
+                .errorMessage(found.errorCode() == ErrorCode.NONE.code() ? FOUND : found.errorMessage())
                 .nodeId(found.nodeId())
                 .host(found.host())
                 .port(found.port())

@@ -66,7 +66,6 @@ public final class JoinGroupHandler implements Handler<JoinGroupRequest, JoinGro
     public JoinGroupResponse error(RequestContext context, JoinGroupRequest request, ErrorCode error, String message) {
         return JoinGroupResponse.builder()
                 .errorCode(error.code())
-                .memberId(request.memberId())
                 .protocolName(protocolName(context, null))
                 .build();
     }

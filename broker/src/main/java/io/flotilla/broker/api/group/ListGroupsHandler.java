@@ -33,13 +33,14 @@ public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListG
     @Override
     public CompletableFuture<ListGroupsResponse> handle(RequestContext context, ListGroupsRequest request) {
         Permissions permissions = context.permissions();
+        List<String> states = request.statesFilter().stream().map(String::trim).toList();
         boolean seesAll = permissions.hasOnCluster(Operation.DESCRIBE);
         return GroupCalls.reply(coordinators.readAll(GroupMachine::list), lists -> {
             List<ListGroupsResponse.Group> groups = new ArrayList<>();
             for (List<ListedGroup> list : lists) {
                 for (ListedGroup group : list) {
                     if (passes(group.type(), request.typesFilter())
-                            && passes(group.state(), request.statesFilter())
+                            && passes(group.state(), states)
                             && (seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))) {
                         groups.add(listed(group));
                     }

@@ -38,6 +38,9 @@ public final class StreamsGroupDescribeHandler
     }
 
     private CompletableFuture<Group> describe(Permissions permissions, String id, StreamsGroupDescribeRequest request) {
+        if (id.isEmpty()) {
+            return CompletableFuture.completedFuture(failed(id, ErrorCode.INVALID_GROUP_ID, "The group id is empty."));
+        }
         return GroupCalls.part(
                 calls.read(
                         id,

@@ -18,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** SyncGroup. v3 knows static members (KIP-345), v5 names protocol type and protocol on both sides (KIP-559). */
 public final class SyncGroupHandler implements Handler<SyncGroupRequest, SyncGroupResponse> {
+    private static final int PROTOCOL_REQUIRED_SINCE = 5;
+
     private final GroupCoordinators coordinators;
 
     public SyncGroupHandler(GroupCoordinators coordinators) {
@@ -31,6 +33,11 @@ public final class SyncGroupHandler implements Handler<SyncGroupRequest, SyncGro
 
     @Override
     public CompletableFuture<SyncGroupResponse> handle(RequestContext context, SyncGroupRequest request) {
+        if (context.apiVersion() >= PROTOCOL_REQUIRED_SINCE
+                && (request.protocolType() == null || request.protocolName() == null)) {
+            return CompletableFuture.completedFuture(
+                    error(context, request, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, ""));
+        }
         Map<String, byte[]> assignments = new LinkedHashMap<>();
         request.assignments().forEach(each -> assignments.put(each.memberId(), each.assignment()));
         SyncCommand command = new SyncCommand(

@@ -22,9 +22,12 @@ final class LeaderHints {
         this.listener = listener;
     }
 
-    /** Builds a partition's hint from the leader's id and epoch, which are -1 unless the error asks for a leader and one is known. */
+    /** Builds a partition's hint from the leader's id and epoch, which are 0 unless the error asks for a leader, and -1 if none is known. */
     <T> T leader(PartitionId id, ErrorCode error, BiFunction<Integer, Integer, T> hint) {
-        Leader leader = error == ErrorCode.NOT_LEADER_OR_FOLLOWER ? partitions.leader(id) : null;
+        if (error != ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+            return hint.apply(0, 0);
+        }
+        Leader leader = partitions.leader(id);
         BrokerInfo broker = leader == null ? null : partitions.broker(leader.brokerId());
         if (leader == null || broker == null || broker.address(listener) == null) {
             return hint.apply(-1, -1);

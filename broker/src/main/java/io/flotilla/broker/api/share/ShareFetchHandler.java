@@ -75,6 +75,9 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
             return acknowledged.thenApply(results -> respond(context, request, member, results, Map.of()));
         }
         verifyAdded(context, session);
+        if (request.isRenewAck()) {
+            return acknowledged.thenApply(results -> respond(context, request, member, results, Map.of()));
+        }
         return new ShareFetch(context, requests, session, limits(context, request))
                 .run(acknowledged)
                 .thenApply(outcomes -> respond(context, request, member, acknowledged.join(), outcomes));

@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** AlterShareGroupOffsets: sets the start offsets of a group without members, and creates the group if it is missing. */
+/** AlterShareGroupOffsets: sets the start offsets of a group without members, and creates a missing group if there is an offset to set. */
 public final class AlterShareGroupOffsetsHandler
         implements Handler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> {
     private static final UUID NO_TOPIC_ID = new UUID(0, 0);
@@ -70,8 +70,11 @@ public final class AlterShareGroupOffsetsHandler
             }
             results.add(new Topic(asked.topicName(), topicId, partitions));
         }
-        return groups.whileEmpty(request.groupId(), true, () -> offsets.reset(request.groupId(), starts))
-                .thenApply(done -> AlterShareGroupOffsetsResponse.builder()
+        String groupId = request.groupId();
+        CompletableFuture<?> altered = starts.isEmpty() && !groupId.isEmpty()
+                ? groups.read(groupId, share -> share.checkEmpty(groupId))
+                : groups.whileEmpty(groupId, true, () -> offsets.reset(groupId, starts));
+        return altered.thenApply(done -> AlterShareGroupOffsetsResponse.builder()
                         .responses(results)
                         .build())
                 .exceptionally(ShareGroupCalls.refusal((error, message) -> error(context, request, error, message)));

@@ -129,7 +129,7 @@ public final class DescribeShareGroupOffsetsHandler
             if (position != null && position.startOffset() >= 0) {
                 partition
                         .startOffset(position.startOffset())
-                        .leaderEpoch(position.leaderEpoch())
+                        .leaderEpoch(Math.max(0, position.leaderEpoch()))
                         .lag(end == null ? -1 : position.lag(end));
             }
             partitions.add(partition.build());
@@ -147,7 +147,7 @@ public final class DescribeShareGroupOffsetsHandler
     }
 
     private static Partition.Builder unstarted(int number) {
-        return Partition.builder().partitionIndex(number).startOffset(-1).leaderEpoch(-1);
+        return Partition.builder().partitionIndex(number).startOffset(-1);
     }
 
     @Override

@@ -33,8 +33,7 @@ public final class ShareGroupCalls {
     /** See {@link ShareGroups#whileEmpty}. Every refusal fails the future. */
     CompletableFuture<Void> whileEmpty(String groupId, boolean create, Supplier<CompletableFuture<?>> work) {
         if (groupId.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    new CoordinatorException(ErrorCode.INVALID_GROUP_ID, "The group id is empty."));
+            return CompletableFuture.failedFuture(emptyGroupId());
         }
         return submit(groupId, groups -> groups.whileEmpty(groupId, create, work))
                 .thenAccept(error -> {
@@ -42,6 +41,10 @@ public final class ShareGroupCalls {
                         throw new CoordinatorException(error, error.message());
                     }
                 });
+    }
+
+    static CoordinatorException emptyGroupId() {
+        return new CoordinatorException(ErrorCode.INVALID_GROUP_ID, "The group id is empty.");
     }
 
     <R> CompletableFuture<R> ifEnabled(Supplier<CompletableFuture<R>> call) {

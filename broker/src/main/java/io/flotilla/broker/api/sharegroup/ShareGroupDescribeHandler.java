@@ -39,11 +39,17 @@ public final class ShareGroupDescribeHandler implements Handler<ShareGroupDescri
     @Override
     public CompletableFuture<ShareGroupDescribeResponse> handle(
             RequestContext context, ShareGroupDescribeRequest request) {
-        return PartitionCalls.gather(request.groupIds(), id -> groups.read(id, share -> share.describe(id))
+        return PartitionCalls.gather(request.groupIds(), id -> describe(id)
                         .thenApply(group ->
                                 authorized(group, context.permissions(), request.includeAuthorizedOperations()))
                         .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(id, error, message))))
                 .thenApply(described -> new ShareGroupDescribeResponse(0, described));
+    }
+
+    private CompletableFuture<Group> describe(String groupId) {
+        return groupId.isEmpty()
+                ? CompletableFuture.failedFuture(ShareGroupCalls.emptyGroupId())
+                : groups.read(groupId, share -> share.describe(groupId));
     }
 
     private static Group authorized(Group group, Permissions permissions, boolean withOperations) {

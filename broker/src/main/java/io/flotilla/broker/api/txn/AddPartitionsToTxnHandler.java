@@ -91,13 +91,16 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
     @Override
     public AddPartitionsToTxnResponse error(
             RequestContext context, AddPartitionsToTxnRequest request, ErrorCode error, String message) {
+        if (context.apiVersion() >= FROM_BROKERS_SINCE) {
+            return AddPartitionsToTxnResponse.builder().errorCode(error.code()).build();
+        }
         List<AddPartitionsToTxnResponse.Transaction> results = transactions(context, request).stream()
                 .map(transaction -> result(
                         context,
                         transaction,
                         Collections.nCopies(partitions(transaction).size(), error)))
                 .toList();
-        return response(context, results).errorCode(error.code()).build();
+        return response(context, results).build();
     }
 
     /** Returns one error for each partition, in order. */
@@ -112,7 +115,7 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
                                 ? problem(each, image, fromBroker)
                                 : ErrorCode.TOPIC_AUTHORIZATION_FAILED)
                 .toList();
-        if (partitions.isEmpty() || problems.stream().anyMatch(error -> error != ErrorCode.OPERATION_NOT_ATTEMPTED)) {
+        if (problems.stream().anyMatch(error -> error != ErrorCode.OPERATION_NOT_ATTEMPTED)) {
             return CompletableFuture.completedFuture(problems);
         }
         String id = transaction.transactionalId();

@@ -152,7 +152,8 @@ public final class Group {
     public ErrorCode check(MemberIdentity identity) {
         if (identity.instanceId() != null) {
             String current = staticMembers.get(identity.instanceId());
-            if (current == null || MemberIds.isLater(identity.memberId(), current)) {
+            boolean ofInstance = identity.memberId().startsWith(identity.instanceId() + "-");
+            if (current == null || (ofInstance && MemberIds.isLater(identity.memberId(), current))) {
                 return ErrorCode.UNKNOWN_MEMBER_ID;
             }
             return current.equals(identity.memberId()) ? ErrorCode.NONE : ErrorCode.FENCED_INSTANCE_ID;

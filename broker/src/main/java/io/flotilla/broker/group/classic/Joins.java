@@ -33,9 +33,6 @@ public final class Joins {
 
     public Outcome<JoinResult> join(JoinCommand command) {
         String memberId = command.member().memberId();
-        if (command.groupId().isEmpty()) {
-            return refuse(memberId, ErrorCode.INVALID_GROUP_ID);
-        }
         Group group = groups.get(command.groupId());
         if (group == null) {
             if (!memberId.isEmpty()) {

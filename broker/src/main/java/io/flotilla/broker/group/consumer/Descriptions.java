@@ -33,7 +33,7 @@ final class Descriptions {
                         .clientHost(member.clientHost())
                         .subscribedTopicNames(List.copyOf(member.topics()))
                         .subscribedTopicRegex(member.regex())
-                        .assignment(named(group.progress(memberId).assigned().keySet(), image))
+                        .assignment(named(group.progress(memberId).held(), image))
                         .targetAssignment(named(group.target(memberId), image))
                         .memberType(member.classic() == null ? CONSUMER_MEMBER : CLASSIC_MEMBER)
                         .build()));

@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,13 @@ public record Progress<T extends Comparable<T>>(
 
     public boolean isReconciledTo(int targetEpoch) {
         return phase == Phase.STABLE && epoch == targetEpoch;
+    }
+
+    /** Returns what the member is assigned or still revoking. */
+    public SortedSet<T> held() {
+        SortedSet<T> held = new TreeSet<>(assigned.keySet());
+        held.addAll(revoking.keySet());
+        return held;
     }
 
     public boolean holds(T thing) {

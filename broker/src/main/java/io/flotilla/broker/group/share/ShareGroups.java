@@ -157,6 +157,12 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         return whileEmpty(groupId, create, work, List::of);
     }
 
+    /** Refuses as {@link #whileEmpty} would, but creates no group. */
+    public Outcome<ErrorCode> checkEmpty(String groupId) {
+        openEmpty(groupId, true);
+        return Outcome.read(ErrorCode.NONE);
+    }
+
     /** Deletes the state first. If the coordinator fails in between, the group remains and can be deleted again. */
     @Override
     public Outcome<ErrorCode> delete(String groupId) {
@@ -170,11 +176,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
             Supplier<CompletableFuture<?>> work,
             Supplier<List<MachineRecord>> onSuccess) {
         requireUnlocked(groupId);
-        Change<Long, ShareMember, PartitionId> change = openWithinLimit(groupId, create);
-        if (!change.group().members().isEmpty()) {
-            throw new CoordinatorException(
-                    ErrorCode.NON_EMPTY_GROUP, "The share group has members. Stop its consumers first.");
-        }
+        Change<Long, ShareMember, PartitionId> change = openEmpty(groupId, create);
         // The commit of a new epoch proves that this broker still coordinates, so that the group really is empty.
         change.requireAssignment();
         advance(change);
@@ -184,6 +186,15 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         locked.add(groupId);
         return new Outcome<>(change.finish(true).records(), ErrorCode.NONE, caller, List.of())
                 .then(List.of(new FollowUp.AfterCommit(start)));
+    }
+
+    private Change<Long, ShareMember, PartitionId> openEmpty(String groupId, boolean create) {
+        Change<Long, ShareMember, PartitionId> change = openWithinLimit(groupId, create);
+        if (!change.group().members().isEmpty()) {
+            throw new CoordinatorException(
+                    ErrorCode.NON_EMPTY_GROUP, "The share group has members. Stop its consumers first.");
+        }
+        return change;
     }
 
     private Outcome<?> unlock(

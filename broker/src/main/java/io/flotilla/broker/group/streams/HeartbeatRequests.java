@@ -22,10 +22,10 @@ final class HeartbeatRequests {
 
     /** Checks all that does not depend on the group. */
     static void check(StreamsGroupHeartbeatRequest request, int formatVersion) {
-        require(!request.groupId().isEmpty(), "The group id must not be empty.");
-        require(!request.memberId().isEmpty(), "The member id must not be empty.");
-        require(!"".equals(request.rackId()), "The rack id must not be empty.");
-        require(!"".equals(request.instanceId()), "The instance id must not be empty.");
+        require(!request.groupId().isBlank(), "The group id must not be empty.");
+        require(!request.memberId().isBlank(), "The member id must not be empty.");
+        require(request.rackId() == null || !request.rackId().isBlank(), "The rack id must not be empty.");
+        require(request.instanceId() == null || !request.instanceId().isBlank(), "The instance id must not be empty.");
         require(
                 request.instanceId() == null || formatVersion >= Application.FORMAT_VERSION,
                 "Static members of streams groups need flotilla.version 4. Finish the upgrade, or unset group.instance.id.");

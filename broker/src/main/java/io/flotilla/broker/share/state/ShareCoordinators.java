@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.Liveness;
@@ -16,6 +17,7 @@ import io.flotilla.wire.message.ShareOffsetsRequest;
 import io.flotilla.wire.message.ShareOffsetsResponse;
 import io.flotilla.wire.message.WriteShareStateRequest;
 import io.flotilla.wire.message.WriteShareStateResponse;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
@@ -53,7 +55,12 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
 
     @Override
     protected ShareStateMachine newMachine(int partition, int term, Timers timers, IntSupplier maxBatchBytes) {
-        return new ShareStateMachine(clock, timers, topic -> metadata.image().isDeleted(topic));
+        return new ShareStateMachine(clock, timers, topic -> metadata.image().isDeleted(topic), this::partitionCount);
+    }
+
+    private int partitionCount(UUID topicId) {
+        TopicInfo topic = metadata.image().topic(topicId);
+        return topic == null ? 0 : topic.partitions();
     }
 
     public CompletableFuture<ReadShareStateResponse> read(ReadShareStateRequest request) {

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,11 +39,14 @@ public final class ShareStateMachine implements CoordinatorMachine {
     private final Clock clock;
     private final Timers timers;
     private final Predicate<UUID> isDeletedTopic;
+    private final ToIntFunction<UUID> partitionCounts;
     private final LogThrottle logThrottle;
     /** By group id. No inner map is empty. */
     private final Map<String, Map<PartitionId, Snapshot>> groups = new LinkedHashMap<>();
 
-    ShareStateMachine(Clock clock, Timers timers, Predicate<UUID> isDeletedTopic) {
+    /** {@code partitionCounts} gives 0 for a topic that this broker does not know. */
+    ShareStateMachine(Clock clock, Timers timers, Predicate<UUID> isDeletedTopic, ToIntFunction<UUID> partitionCounts) {
+        this.partitionCounts = partitionCounts;
         this.clock = clock;
         this.timers = timers;
         this.isDeletedTopic = isDeletedTopic;
@@ -63,12 +67,25 @@ public final class ShareStateMachine implements CoordinatorMachine {
             return refuseRead(ErrorCode.FENCED_LEADER_EPOCH);
         }
         long now = clock.millis();
-        byte[] value = (stored == null ? Snapshot.created(now) : stored)
+        byte[] value = (stored == null ? created(partition, initialState(request.groupId(), partition), now) : stored)
                 .readIn(request.leaderEpoch())
                 .encode(now);
         return new Outcome<>(
                 List.of(new MachineRecord(key(request.groupId(), partition), value)),
                 new ReadShareStateResponse(ErrorCode.NONE.code(), value));
+    }
+
+    private Snapshot created(PartitionId partition, ShareState state, long nowMs) {
+        return Snapshot.created(nowMs, partitionCounts.applyAsInt(partition.topicId()), state);
+    }
+
+    /** A partition that was added while the group read the topic starts at 0, or the group would skip what came before its first fetch. */
+    private ShareState initialState(String groupId, PartitionId partition) {
+        boolean added = partitionsOf(groupId).entrySet().stream()
+                .filter(sibling -> sibling.getKey().topicId().equals(partition.topicId()))
+                .mapToInt(sibling -> sibling.getValue().topicPartitions())
+                .anyMatch(count -> count > 0 && count <= partition.partition());
+        return added ? ShareState.startingAt(0) : ShareState.UNSTARTED;
     }
 
     private static Outcome<ReadShareStateResponse> refuseRead(ErrorCode error) {
@@ -112,7 +129,7 @@ public final class ShareStateMachine implements CoordinatorMachine {
             PartitionId partition = new PartitionId(reset.topicId(), reset.partition());
             if (!isDeletedTopic.test(reset.topicId())) {
                 Snapshot next = partitions
-                        .getOrDefault(partition, Snapshot.created(now))
+                        .getOrDefault(partition, created(partition, ShareState.UNSTARTED, now))
                         .resetTo(reset.startOffset());
                 records.add(new MachineRecord(key(groupId, partition), next.encode(now)));
             }

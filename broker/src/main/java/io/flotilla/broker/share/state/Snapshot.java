@@ -11,27 +11,29 @@ import java.util.List;
  * A share partition's state with what fences its writers: a value of {@code __share_group_state}.
  *
  * @param createdMs tells this share partition from an earlier, deleted one with the same key
+ * @param topicPartitions how many partitions the topic had at {@code createdMs}; 0 if unknown
  * @param stateEpoch rises with each read and each reset, so it names the one writer
  * @param sequence rises by one with each write of that writer, and may wrap around
  * @param leaderEpoch the highest term in which the partition's leader has read the state; -1 before the first read
  */
-record Snapshot(long createdMs, int stateEpoch, int sequence, int leaderEpoch, ShareState state) {
+record Snapshot(long createdMs, int topicPartitions, int stateEpoch, int sequence, int leaderEpoch, ShareState state) {
     private static final short VERSION = 0;
 
-    static Snapshot created(long nowMs) {
-        return new Snapshot(nowMs, 0, 0, -1, ShareState.UNSTARTED);
+    static Snapshot created(long nowMs, int topicPartitions, ShareState state) {
+        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state);
     }
 
     Snapshot readIn(int term) {
-        return new Snapshot(createdMs, stateEpoch + 1, 0, term, state);
+        return new Snapshot(createdMs, topicPartitions, stateEpoch + 1, 0, term, state);
     }
 
     Snapshot resetTo(long startOffset) {
-        return new Snapshot(createdMs, stateEpoch + 1, 0, leaderEpoch, ShareState.startingAt(startOffset));
+        return new Snapshot(
+                createdMs, topicPartitions, stateEpoch + 1, 0, leaderEpoch, ShareState.startingAt(startOffset));
     }
 
     Snapshot next(ShareState written) {
-        return new Snapshot(createdMs, stateEpoch, sequence + 1, leaderEpoch, written);
+        return new Snapshot(createdMs, topicPartitions, stateEpoch, sequence + 1, leaderEpoch, written);
     }
 
     boolean hasSameWriter(Snapshot other) {
@@ -45,6 +47,7 @@ record Snapshot(long createdMs, int stateEpoch, int sequence, int leaderEpoch, S
                 .toList();
         ShareSnapshotValue value = ShareSnapshotValue.builder()
                 .createTimestamp(createdMs)
+                .topicPartitions(topicPartitions)
                 .writeTimestamp(nowMs)
                 .stateEpoch(stateEpoch)
                 .snapshotEpoch(sequence)
@@ -72,6 +75,7 @@ record Snapshot(long createdMs, int stateEpoch, int sequence, int leaderEpoch, S
                 .toList();
         return new Snapshot(
                 value.createTimestamp(),
+                value.topicPartitions(),
                 value.stateEpoch(),
                 value.snapshotEpoch(),
                 value.leaderEpoch(),

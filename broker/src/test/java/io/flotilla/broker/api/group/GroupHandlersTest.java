@@ -120,7 +120,12 @@ class GroupHandlersTest {
     private ApiMessage request(ApiKey api, short version) {
         return switch (api) {
             case JOIN_GROUP -> join("").build();
-            case SYNC_GROUP -> SyncGroupRequest.builder().groupId("g").build();
+            case SYNC_GROUP ->
+                SyncGroupRequest.builder()
+                        .groupId("g")
+                        .protocolType("consumer")
+                        .protocolName("range")
+                        .build();
             case HEARTBEAT -> HeartbeatRequest.builder().groupId("g").build();
             case LEAVE_GROUP ->
                 version < 3
@@ -189,6 +194,8 @@ class GroupHandlersTest {
                         .groupId("g")
                         .generationId(1)
                         .memberId(joined.memberId())
+                        .protocolType("consumer")
+                        .protocolName("range")
                         .build());
         assertThat(synced.errorCode()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS.code());
         HeartbeatResponse beat = apis.ask(

@@ -45,6 +45,7 @@ class ShareStateMachineTest {
     private final Set<UUID> deletedTopics = new HashSet<>();
     private MachineHost<ShareStateMachine> host;
     private TestPartition log;
+    private int partitionCount = 2;
 
     @BeforeEach
     void lead() {
@@ -110,6 +111,17 @@ class ShareStateMachineTest {
     }
 
     @Test
+    void aPartitionThatIsAddedToATopicOfTheGroupStartsAtZero() {
+        write(read(1).next(PROGRESS));
+        partitionCount = 3;
+        failOver();
+
+        assertThat(firstState(TOPIC, 1)).isEqualTo(ShareState.UNSTARTED);
+        assertThat(firstState(TOPIC, 2)).isEqualTo(ShareState.startingAt(0));
+        assertThat(firstState(OTHER_TOPIC, 2)).isEqualTo(ShareState.UNSTARTED);
+    }
+
+    @Test
     void aWriterOfADeletedGroupReachesNeitherItNorItsSuccessor() {
         Snapshot old = read(1);
         change(offsets().deleteAll(true));
@@ -153,7 +165,7 @@ class ShareStateMachineTest {
                     compacted.addFirst(record);
                 }
             }
-            ShareStateMachine replayed = new ShareStateMachine(loop, null, deletedTopics::contains);
+            ShareStateMachine replayed = new ShareStateMachine(loop, null, deletedTopics::contains, topic -> 0);
             compacted.forEach(replayed::replay);
             assertThat(replayed.offsets(offsets().build()).response().positions())
                     .containsExactlyInAnyOrderElementsOf(positions());
@@ -163,7 +175,8 @@ class ShareStateMachineTest {
     private MachineHost<ShareStateMachine> newHost() {
         return new MachineHost<>(
                 "state",
-                (term, timers, maxBatchBytes) -> new ShareStateMachine(loop, timers, deletedTopics::contains),
+                (term, timers, maxBatchBytes) ->
+                        new ShareStateMachine(loop, timers, deletedTopics::contains, topic -> partitionCount),
                 loop);
     }
 
@@ -183,6 +196,11 @@ class ShareStateMachineTest {
     private ReadShareStateResponse tryRead(UUID topic, int term, boolean create) {
         return submit(machine -> machine.read(new ReadShareStateRequest(GROUP, topic, 0, term, create)))
                 .getNow(null);
+    }
+
+    private ShareState firstState(UUID topic, int partition) {
+        var response = submit(machine -> machine.read(new ReadShareStateRequest(GROUP, topic, partition, 1, true)));
+        return Snapshot.decode(response.getNow(null).state()).state();
     }
 
     private Snapshot read(int term) {

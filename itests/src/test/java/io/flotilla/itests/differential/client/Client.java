@@ -181,7 +181,13 @@ public final class Client implements AutoCloseable {
 
     /** Sends a request in its newest version, as a super user, on a connection of its own. The answer is not compared. */
     public <R> R quietly(ApiMessage request, Class<R> type) {
-        int version = endpoint.versions().get(ApiKeys.forId(request.apiKey())).newest();
+        return quietly(
+                request,
+                endpoint.versions().get(ApiKeys.forId(request.apiKey())).newest(),
+                type);
+    }
+
+    public <R> R quietly(ApiMessage request, int version, Class<R> type) {
         return type.cast(open("quiet").call(request, version));
     }
 
@@ -251,6 +257,11 @@ public final class Client implements AutoCloseable {
         public Pending masking(Consumer<JsonNode> change) {
             mask = change;
             return this;
+        }
+
+        /** Returns whether {@link #await} would return at once. */
+        public boolean isAnswered() {
+            return response != null || failure != null || socket.hasInput();
         }
 
         public <R> R await(Class<R> type) {

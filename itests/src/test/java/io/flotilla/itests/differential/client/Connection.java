@@ -85,6 +85,15 @@ public final class Connection implements AutoCloseable {
         }
     }
 
+    boolean hasInput() {
+        try {
+            return in.available() > 0;
+        } catch (IOException e) {
+            // The next read reports it.
+            return true;
+        }
+    }
+
     boolean isClosed() {
         return socket.isClosed();
     }

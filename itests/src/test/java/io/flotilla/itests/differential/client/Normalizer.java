@@ -10,13 +10,20 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Utils;
 
 /** Turns messages into JSON that is equal for brokers that behave alike: ids become roles, and times and placement placeholders. */
 final class Normalizer {
@@ -66,7 +73,28 @@ final class Normalizer {
     }
 
     JsonNode response(ApiMessage message, short version) {
-        return normalize("", json(message, version, true));
+        JsonNode json = json(message, version, true);
+        // Kafka's converters write every field of records as empty.
+        Iterator<BaseRecords> records = fetched(message).iterator();
+        for (JsonNode partition : json.findParents("records")) {
+            if (records.hasNext() && records.next() instanceof MemoryRecords batches) {
+                ((ObjectNode) partition).put("records", Utils.toArray(batches.buffer()));
+            }
+        }
+        return normalize("", json);
+    }
+
+    private static Stream<BaseRecords> fetched(ApiMessage response) {
+        if (response instanceof FetchResponseData fetch) {
+            return fetch.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .map(partition -> partition.records());
+        }
+        return response instanceof ShareFetchResponseData fetch
+                ? fetch.responses().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .map(partition -> partition.records())
+                : Stream.empty();
     }
 
     private static JsonNode json(ApiMessage message, short version, boolean withRecords) {

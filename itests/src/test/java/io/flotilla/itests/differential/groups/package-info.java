@@ -1,0 +1,2 @@
+/** The differential test's steps on groups of every type and on transactions. */
+package io.flotilla.itests.differential.groups;
