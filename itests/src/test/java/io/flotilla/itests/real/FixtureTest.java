@@ -39,6 +39,7 @@ final class FixtureTest {
 
             if (formatVersion >= StreamsFixture.SINCE_FORMAT) {
                 new StreamsFixture(clients).assertWhole();
+                new SubscriptionFixture(clients).assertWhole();
             }
             new Fixture(clients).assertWhole();
             if (hasFeatures) {
