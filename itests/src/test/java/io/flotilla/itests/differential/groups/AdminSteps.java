@@ -67,6 +67,7 @@ final class AdminSteps {
                     "Dead",
                     "")));
         }
+        client.condition(request.statesFilter().contains("NotReady"), "the filter NotReady");
         if (version >= 5 && dice.chance(50)) {
             request.setTypesFilter(
                     dice.some(() -> dice.oneOf("classic", "Consumer", "SHARE", "streams", " classic", "unknown", "")));

@@ -37,6 +37,11 @@ final class Group {
     /** The topology of a streams group; otherwise null. */
     StreamsGroupHeartbeatRequestData.Topology topology;
 
+    /** Whether a transaction has sent offsets. */
+    boolean hadTransaction;
+    /** Whether a plain commit has followed. */
+    boolean overtaken;
+
     Group(String id) {
         this.id = id;
     }

@@ -70,6 +70,7 @@ final class OffsetSteps {
     }
 
     static void commit(Client client, Group group, Identity sender) {
+        group.overtaken |= group.hadTransaction;
         var request = new OffsetCommitRequestData()
                 .setGroupId(group.id)
                 .setMemberId(sender.memberId())
@@ -120,6 +121,7 @@ final class OffsetSteps {
     private static OffsetFetchRequestGroup asked(Client client, Group group, int version) {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
+        client.condition(group.overtaken, "a plain commit after a transactional one");
         var asked = new OffsetFetchRequestGroup().setGroupId(group.id).setTopics(null);
         if (dice.chance(50)) {
             Identity sender = group.sender(dice);

@@ -31,6 +31,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /** Members of streams groups. As in {@link ConsumerSteps}, a group with several members is stable between steps. */
 final class StreamsSteps {
     private static final byte MISSING_INTERNAL_TOPICS = 3;
+    private static final String MOVES_STATE = "members share stateful tasks";
     private static final String[] TASKS = {"activeTasks", "standbyTasks", "warmupTasks", "partitionsByUserEndpoint"};
 
     private StreamsSteps() {}
@@ -211,11 +212,18 @@ final class StreamsSteps {
     private static StreamsGroupHeartbeatResponseData send(
             Client client, Group group, StreamsGroupHeartbeatRequestData request, boolean addsCompany) {
         stabilizeIfShared(client, group);
+        client.condition(movesState(group, addsCompany), MOVES_STATE);
         boolean shared = addsCompany || group.members.size() > 1;
         return client.anyUser()
                 .start(request, client.version(ApiKeys.STREAMS_GROUP_HEARTBEAT))
                 .masking(shared ? Masks.without(TASKS) : Masks.without())
                 .await(StreamsGroupHeartbeatResponseData.class);
+    }
+
+    private static boolean movesState(Group group, boolean addsCompany) {
+        return (addsCompany || group.wasShared)
+                && group.topology != null
+                && !group.topology.subtopologies().get(0).stateChangelogTopics().isEmpty();
     }
 
     private static void learn(Member member, StreamsGroupHeartbeatResponseData answer) {
@@ -280,6 +288,7 @@ final class StreamsSteps {
         int version = client.version(ApiKeys.STREAMS_GROUP_DESCRIBE);
         groups.forEach(group -> stabilizeIfShared(client, group));
         client.condition(groups.stream().anyMatch(group -> group.members.isEmpty()), "a group without members");
+        client.condition(groups.stream().anyMatch(group -> movesState(group, false)), MOVES_STATE);
         var request = new StreamsGroupDescribeRequestData()
                 .setGroupIds(Groups.ids(groups))
                 .setIncludeAuthorizedOperations(client.dice().chance(30))

@@ -101,6 +101,7 @@ final class TransactionalWrites {
             client.send(TransactionSteps.addOffsetsRequest(producer.claim(), group));
         }
         Claim claim = producer.claim(client);
+        group.hadTransaction = true;
         Identity sender = version >= 3 ? group.sender(dice) : Identity.NONE;
         var request = new TxnOffsetCommitRequestData()
                 .setTransactionalId(claim.transactionalId())
