@@ -136,7 +136,7 @@ class ConfigChangesTest {
         assertThat(change(BROKER, "", op(SET, "transaction.max.timeout.ms", "1")))
                 .isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "", op(APPEND, "metric.reporters", "com.example.Reporter")))
-                .isEqualTo(INVALID_CONFIG);
+                .isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "1", op(SET, "listener.name.external.ssl.keystore.password", "x")))
                 .isEqualTo(INVALID_REQUEST);
         assertThat(change(BROKER, "", op(SET, "ssl.truststore.location", "other.pem")))
