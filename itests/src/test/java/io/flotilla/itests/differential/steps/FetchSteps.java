@@ -29,6 +29,10 @@ public final class FetchSteps implements Family {
         int version;
     }
 
+    private static final class Deletions {
+        boolean any;
+    }
+
     @Override
     public String name() {
         return "fetch";
@@ -119,6 +123,11 @@ public final class FetchSteps implements Family {
     }
 
     private static FetchResponseData fetch(Client client, FetchRequestData request, int version) {
+        boolean tight = request.maxBytes() <= 1
+                || request.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .anyMatch(partition -> partition.partitionMaxBytes() <= 1);
+        client.condition(tight, "a limit below one batch");
         return client.start(request, version)
                 .masking(json -> {
                     if (json.path("sessionId").asInt() != 0) {
@@ -177,7 +186,12 @@ public final class FetchSteps implements Family {
                                                         500L * dice.between(1, 14),
                                                         Long.MAX_VALUE,
                                                         Long.MIN_VALUE))))));
-        client.condition(request.replicaId() == -2, "the debugging replica");
+        boolean largest = request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> partition.timestamp() == -3);
+        client.condition(
+                largest && client.state(Deletions.class, Deletions::new).any,
+                "the largest timestamp after DeleteRecords");
         client.anyUser().send(request);
     }
 
@@ -197,6 +211,7 @@ public final class FetchSteps implements Family {
     private static void deleteRecords(Client client) {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
+        client.state(Deletions.class, Deletions::new).any = true;
         var request = new DeleteRecordsRequestData()
                 .setTimeoutMs(TopicSteps.TIMEOUT_MS)
                 .setTopics(dice.some(() -> new DeleteRecordsRequestData.DeleteRecordsTopic()

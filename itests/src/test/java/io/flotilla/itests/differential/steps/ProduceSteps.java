@@ -126,7 +126,7 @@ public final class ProduceSteps implements Family {
         client.role(producer.id, "idempotent producer");
         String topic = topics.ensure(topics.any());
         producer.epoch += dice.chance(5) ? 1 : 0;
-        int epoch = dice.chance(95) ? producer.epoch : producer.epoch - 1;
+        int epoch = dice.chance(95) ? producer.epoch : Math.max(0, producer.epoch - 1);
         List<Sent> sent = producer.sent.computeIfAbsent(topics.id(topic) + " " + epoch, key -> new ArrayList<>());
         int next = sent.isEmpty()
                 ? 0
@@ -136,11 +136,12 @@ public final class ProduceSteps implements Family {
         if (dice.chance(20) && !sent.isEmpty()) {
             batch = dice.among(sent);
         }
-        ByteBuffer records = Batch.valid(dice, batch.count(), producer.id, Math.max(0, epoch), batch.sequence());
+        ByteBuffer records = Batch.valid(dice, batch.count(), producer.id, epoch, batch.sequence());
         var request = request(-1);
         add(client, request, topic, 0, MemoryRecords.readableRecords(records));
         client.condition(batch.sequence() > 0 && sent.isEmpty(), "a first sequence above 0");
         client.condition(sent.contains(batch), "a repeated batch");
+        client.condition(batch.sequence() + batch.count() <= next, "sequences that were all written");
         var response = client.anyUser().send(request, ProduceResponseData.class);
         if (response.responses().iterator().next().partitionResponses().get(0).errorCode() == 0
                 && !sent.contains(batch)) {
