@@ -84,6 +84,10 @@ class AuthorizationMatrixTest {
     @Test
     void noErrorTellsWhetherATopicExists() {
         UUID id = cluster.topic(AclCluster.TOPIC).id();
+        // Only a permitted request creates the share group whose offsets a later row deletes.
+        RequiredRights.all().stream()
+                .filter(row -> row.toString().equals("AlterShareGroupOffsets"))
+                .forEach(row -> ask(client(row.rights(), List.of()), row, new Target(AclCluster.TOPIC, id), 0));
         SimClient client = client(
                 List.of(RequiredRights.group(Operation.ALL), RequiredRights.transaction(Operation.ALL)), List.of());
         for (Row row : RequiredRights.all()) {
