@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.api.internal.TransferLeaderHandler;
 import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.component.ComponentProvider;
@@ -42,6 +43,7 @@ import io.flotilla.broker.features.TransactionComponent;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.BalanceState;
+import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metrics.Health;
@@ -404,15 +406,19 @@ public final class Broker {
     }
 
     private CompletableFuture<Void> handOver(boolean controlled) {
+        if (!controlled) {
+            return CompletableFuture.completedFuture(null);
+        }
         MetadataImage image = parts.metadata().image();
-        return controlled
-                ? new HandOver(
-                                parts.replicas().all(),
-                                new Successors(image, parts.layers(image))::of,
-                                loop,
-                                environment.clock())
-                        .run(deadline())
-                : CompletableFuture.completedFuture(null);
+        long deadline = deadline();
+        HandOver handOver = new HandOver(
+                parts.replicas().all(), new Successors(image, parts.layers(image))::of, loop, environment.clock());
+        List<Integer> others = parts.view().aliveBrokers(image).stream()
+                .map(BrokerInfo::id)
+                .filter(broker -> broker != config.nodeId())
+                .toList();
+        return TransferLeaderHandler.findStopping(parts.peers(), others)
+                .thenComposeAsync(leaving -> handOver.run(leaving, deadline), loop);
     }
 
     private CompletableFuture<Void> close() {

@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.read.FileRanges;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,13 +13,15 @@ import java.util.function.LongSupplier;
  */
 final class CheckedRanges {
     private final LongSupplier lastingMs;
+    private final Runnable needsTick;
     private final Map<Long, FileRanges> bySegment = new HashMap<>();
     private long expiredMs;
     private long lastSegment = -1;
     private FileRanges last;
 
     /** @param lastingMs how long to know it, in milliseconds; 0: not at all */
-    CheckedRanges(LongSupplier lastingMs) {
+    CheckedRanges(LongSupplier lastingMs, Runnable needsTick) {
+        this.needsTick = needsTick;
         this.lastingMs = lastingMs;
     }
 
@@ -28,6 +31,7 @@ final class CheckedRanges {
             return;
         }
         if (segment != lastSegment) {
+            needsTick.run();
             last = bySegment.computeIfAbsent(segment, base -> new FileRanges());
             lastSegment = segment;
         }
@@ -47,17 +51,9 @@ final class CheckedRanges {
         lastSegment = -1;
     }
 
-    /** Whether ticks may be left out for so many milliseconds. What would expire meanwhile expires now. */
-    boolean mayRest(long nowMs, long restMs) {
-        long lasting = lastingMs.getAsLong();
-        if (lasting < restMs) {
-            return lasting == 0;
-        }
-        if (Math.abs(nowMs - expiredMs) > lasting - restMs) {
-            expiredMs = nowMs;
-            clear();
-        }
-        return true;
+    /** When {@link #tick} has something to forget. */
+    long nextTickMs() {
+        return bySegment.isEmpty() ? Deadlines.NEVER : Deadlines.after(expiredMs, lastingMs.getAsLong());
     }
 
     /** To be called every few seconds. Nothing is known for longer because the clock was set back. */

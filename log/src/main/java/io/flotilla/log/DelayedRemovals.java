@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.model.Deadlines;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Queue;
@@ -19,11 +20,17 @@ final class DelayedRemovals implements Executor {
     private final Deque<Removal> waiting = new ArrayDeque<>(0);
 
     private volatile long delayMs;
+    private volatile Runnable needsTick = () -> {};
 
     /** @param blocking runs the removals */
     DelayedRemovals(Executor blocking, long delayMs) {
         this.blocking = blocking;
         this.delayMs = delayMs;
+    }
+
+    /** Sets what to call, on any thread, when a removal begins to wait. */
+    void onAsked(Runnable action) {
+        needsTick = action;
     }
 
     /** Another delay from now on, also for what waits. */
@@ -38,12 +45,18 @@ final class DelayedRemovals implements Executor {
             blocking.execute(removal);
         } else {
             asked.add(removal);
+            needsTick.run();
         }
     }
 
-    /** Whether no removal waits. */
-    boolean isEmpty() {
-        return waiting.isEmpty() && asked.isEmpty();
+    /** When {@link #tick} has something to do. */
+    long nextTickMs(long nowMs) {
+        if (!asked.isEmpty()) {
+            return nowMs;
+        }
+        return waiting.isEmpty()
+                ? Deadlines.NEVER
+                : Deadlines.after(waiting.peek().askedMs(), delayMs);
     }
 
     /**

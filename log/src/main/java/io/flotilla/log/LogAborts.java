@@ -165,6 +165,11 @@ final class LogAborts {
 
     // ---- Changes
 
+    /** Whether a change waits for the next tick. */
+    boolean isPaused() {
+        return paused;
+    }
+
     /** Call it every few seconds. */
     void tick() {
         paused = false;
@@ -214,10 +219,15 @@ final class LogAborts {
                 loop.execute(() -> finished(note));
             } catch (ShortageException e) {
                 // It must not hold up the writer, whose next step may free space.
-                loop.execute(() -> finished(() -> paused = true));
+                loop.execute(() -> finished(this::pause));
             }
         });
         log.writer().kick();
+    }
+
+    private void pause() {
+        paused = true;
+        log.needsTick();
     }
 
     private void finished(Runnable note) {

@@ -62,6 +62,11 @@ public final class LogCompaction {
         this.remover = remover;
     }
 
+    /** Whether there can be anything to compact: the active segment never is. */
+    public boolean hasClosedSegments() {
+        return log.state().segments().size() > 1;
+    }
+
     /** What there is to compact now, without the records that are too young. */
     public Backlog backlog(long nowMs, long minLagMs) {
         LogState state = log.state();
@@ -258,6 +263,7 @@ public final class LogCompaction {
         if (ended != null) {
             swapping = null;
             swaps++;
+            log.needsTick();
             List<Runnable> tasks = List.copyOf(waiting);
             waiting.clear();
             tasks.forEach(Runnable::run);

@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.segment.PurgeMarksFile;
 import org.jspecify.annotations.NullMarked;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LogPurges {
+    private static final long SAVE_RETRY_MS = 60_000;
+
     private final PartitionLog log;
     private final LogStore store;
     private PurgeMarks marks;
@@ -74,6 +77,11 @@ public final class LogPurges {
         unsaved |= !changed.equals(marks);
         marks = changed;
         save();
+    }
+
+    /** When {@link #save} is worth another try: nothing tells a log that the format version has risen. */
+    long nextTickMs(long nowMs) {
+        return unsaved ? nowMs + SAVE_RETRY_MS : Deadlines.NEVER;
     }
 
     /** Queues the file's update, if one is due, ahead of the appends and swaps that depend on it. */

@@ -60,7 +60,7 @@ final class LogReads {
         this.indexes = new IndexLookup(store.patched(), indexInterval);
         this.reader = new LogReader(store.fileSystem(), store.patched(), store.allocator(), indexes);
         this.search = new TimeSearch(store.fileSystem(), indexes);
-        this.checked = new CheckedRanges(store.recheckMs());
+        this.checked = new CheckedRanges(store.recheckMs(), log::needsTick);
     }
 
     IndexLookup indexes() {
@@ -78,9 +78,8 @@ final class LogReads {
         checked.tick(nowMs);
     }
 
-    /** See {@link CheckedRanges#mayRest}. */
-    boolean mayRest(long nowMs, long restMs) {
-        return checked.mayRest(nowMs, restMs);
+    long nextTickMs() {
+        return checked.nextTickMs();
     }
 
     /** After a truncation, or when files were replaced or swapped, positions may mean something else. */

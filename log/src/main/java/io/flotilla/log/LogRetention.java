@@ -90,15 +90,15 @@ public final class LogRetention {
      * otherwise keep the expired ones before it.
      */
     public void rollIfOlderThan(long ageMs, long nowMs) {
-        if (log.isUsable() && isActiveOlderThan(ageMs, nowMs)) {
+        if (log.isUsable() && log.state().isActiveOlderThan(ageMs, nowMs)) {
             log.roll();
             writer.kick();
         }
     }
 
-    /** Whether the active segment has records, and its first batch came this long before a time. */
-    public boolean isActiveOlderThan(long ageMs, long timeMs) {
-        return log.state().isActiveOlderThan(ageMs, timeMs);
+    /** The time from which {@link #rollIfOlderThan} closes the active segment. */
+    public long nextRollMs(long ageMs) {
+        return log.state().activeReachesAgeMs(ageMs);
     }
 
     /** Drops the whole segments below the log start and the local start. */

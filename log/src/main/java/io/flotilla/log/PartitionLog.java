@@ -1,6 +1,7 @@
 package io.flotilla.log;
 
 import io.flotilla.log.index.AbortedSource;
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogFailedException;
 import io.flotilla.log.model.LogFailure;
@@ -73,6 +74,7 @@ public final class PartitionLog extends LogView {
     /** Hands the log to its loop. Called there, before anything else. */
     public void start(Executor loop, LogListener toListener) {
         listener = toListener;
+        removals.onAsked(() -> loop.execute(this::needsTick));
         writer = store.writer(id().group(), loop, new Progress());
         writer.setCaching(flags.hadWriteCaching());
         readBy(new LogReads(this, store, loop, config.indexIntervalBytes()));
@@ -252,19 +254,25 @@ public final class PartitionLog extends LogView {
     }
 
     /**
-     * Whether {@link #tick} has nothing to do for so long, unless the log changes. To be called after a tick.
-     *
-     * @param restMs in milliseconds from now
+     * When {@link #tick} has something to do next, unless the log or its settings change, the clock is set back, or the listener gets
+     * {@link LogListener#needsTick}. To be called after a tick.
      */
-    public boolean mayRest(long nowMs, long restMs) {
-        return !isUsable()
-                || tail.isEmpty()
-                        && writer.queuedBytes() == 0
-                        && removals.isEmpty()
-                        && !state().isActiveOlderThan(config.segmentMs(), nowMs + restMs)
-                        && !state().producers()
-                                .mayExpire(nowMs + restMs, config.producerIdExpirationMs(), config.maxProducerIds())
-                        && reads().mayRest(nowMs, restMs);
+    public long nextTickMs(long nowMs) {
+        if (!isUsable()) {
+            return Deadlines.NEVER;
+        }
+        if (!tail.isEmpty() || writer.queuedBytes() > 0 || aborts.isPaused()) {
+            return nowMs;
+        }
+        long next = state().producers().nextExpiryMs(nowMs, config.producerIdExpirationMs(), config.maxProducerIds());
+        next = Math.min(next, retention.nextRollMs(config.segmentMs()));
+        next = Math.min(next, removals.nextTickMs(nowMs));
+        next = Math.min(next, purges.nextTickMs(nowMs));
+        return Math.min(next, reads().nextTickMs());
+    }
+
+    void needsTick() {
+        listener.needsTick();
     }
 
     /** Other settings from now on. */

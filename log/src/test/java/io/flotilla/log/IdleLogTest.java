@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The work that an idle log skips when it opens, closes and waits, and the cases in which it must not. */
 class IdleLogTest {
-    private static final long REST_MS = 70_000;
+    private static final long RECHECK_MS = 70_000;
 
     private final LogFixture fixture = new LogFixture();
     private final List<Path> synced = new ArrayList<>();
@@ -118,18 +118,19 @@ class IdleLogTest {
 
     @Test
     void aLogRestsOnlyWhileNothingIsDue() {
-        long expiresMs = LogConfig.DEFAULT.producerIdExpirationMs();
+        fixture.directory.setRecheckMs(RECHECK_MS);
         fixture.log.append(Batches.produced(7, 0, 0, 1, 10), 1, 0);
         commit();
         fixture.log.tick(0);
-        assertThat(fixture.log.mayRest(0, REST_MS)).as("records are in memory").isFalse();
+        assertThat(fixture.log.nextTickMs(0)).as("records are in memory").isZero();
         fixture.log.tick(0);
-        assertThat(fixture.log.mayRest(0, REST_MS)).isTrue();
-        assertThat(fixture.log.mayRest(expiresMs - 1, REST_MS))
-                .as("a producer expires")
-                .isFalse();
-        fixture.directory.setRecheckMs(REST_MS - 1);
-        assertThat(fixture.log.mayRest(0, REST_MS)).as("checks expire").isFalse();
+        assertThat(fixture.log.nextTickMs(0)).as("checks expire").isEqualTo(RECHECK_MS);
+        fixture.log.tick(RECHECK_MS);
+        long expiresMs = fixture.log.nextTickMs(RECHECK_MS);
+        assertThat(expiresMs).as("a producer expires").isEqualTo(LogConfig.DEFAULT.producerIdExpirationMs() + 1);
+        fixture.log.tick(expiresMs);
+        assertThat(fixture.log.producers().size()).isZero();
+        assertThat(fixture.log.nextTickMs(expiresMs)).as("the segment rolls").isEqualTo(LogConfig.DEFAULT.segmentMs());
         fixture.close();
     }
 }

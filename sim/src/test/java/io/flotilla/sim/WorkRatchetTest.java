@@ -15,6 +15,7 @@ import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -25,11 +26,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Bounds what three brokers do for a produce and for a change of the metadata. Lower a bound when you make something cheaper. */
 class WorkRatchetTest {
     private static final int REQUESTS = 100;
+    private static final int TOPICS = 20;
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
 
-    private final CalmCluster cluster = new CalmCluster();
+    /** Without the balancer's surveys, which skip the replicas only in a large cluster. */
+    private final CalmCluster cluster = new CalmCluster(Map.of("leader.imbalance.check.interval.seconds", "1000"));
 
     /** A hand-over is a task from another thread, such as a sync's report. Requests come 10 ms apart, so they share nothing. */
     @ParameterizedTest(name = "{0} loops, {1} partitions")
@@ -74,6 +77,41 @@ class WorkRatchetTest {
         assertThat(replicas.partitionsVisited() - before).isEqualTo(2);
     }
 
+    @Test
+    void idleReplicasCostNoVisitsAndEachPartitionOneElection() {
+        cluster.start(3);
+        create("idle", 50);
+        cluster.runUntil(() -> led() == 50);
+        cluster.run(12_000);
+        Replicas replicas = cluster.broker(2).broker().replicas();
+        long before = replicas.visits();
+
+        for (int i = 0; i < 3; i++) {
+            cluster.run(20_000);
+        }
+
+        assertThat(replicas.visits() - before).as("visits in a minute").isZero();
+        assertThat(replicas.all())
+                .filteredOn(replica -> replica.name().startsWith("idle"))
+                .allMatch(replica -> replica.term() == 1);
+    }
+
+    /** A tick takes 20 ms and a poll 5, so a wait for either shows. */
+    @Test
+    void creatingATopicWaitsForNoTick() {
+        cluster.start(3);
+        create("first", 1);
+        long before = cluster.world.now();
+
+        for (int i = 0; i < TOPICS; i++) {
+            create("t" + i, 1);
+        }
+
+        assertThat((cluster.world.now() - before) / 1e6 / TOPICS)
+                .as("ms per topic")
+                .isLessThan(4);
+    }
+
     private long sum(ToLongFunction<SimProcess> count) {
         return IntStream.rangeClosed(1, 3)
                 .mapToLong(id -> count.applyAsLong(cluster.broker(id).process()))
@@ -90,6 +128,7 @@ class WorkRatchetTest {
     /** Broker 1 leads all partitions. */
     private void create(String name, int partitions) {
         CreateTopicsRequest create = CreateTopicsRequest.builder()
+                .timeoutMs(5_000)
                 .topics(List.of(CreateTopicsRequest.Topic.builder()
                         .name(name)
                         .numPartitions(-1)

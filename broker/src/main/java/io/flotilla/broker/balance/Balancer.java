@@ -128,10 +128,12 @@ public final class Balancer {
         int imbalancePercent = requested ? 0 : settings.imbalancePercent();
         Set<Integer> gone = enabled ? observer.gone() : Set.of();
         // Returning leaders needs no sizes, but the choice among leader racks must know the full brokers.
-        CompletableFuture<Usage> usage =
-                urgent || balanceReplicas || !gone.isEmpty() || settings.hasPreferences(observer.image())
-                        ? observer.usage(urgent ? BUSY_USAGE_AGE_MS : CHECKS_PER_SURVEY * settings.checkMs())
-                        : CompletableFuture.completedFuture(Usage.NONE);
+        CompletableFuture<Usage> usage = CompletableFuture.completedFuture(Usage.NONE);
+        if (urgent) {
+            usage = observer.usage(BUSY_USAGE_AGE_MS);
+        } else if (balanceReplicas || !gone.isEmpty() || settings.hasPreferences(observer.image())) {
+            usage = observer.idleUsage(CHECKS_PER_SURVEY * settings.checkMs());
+        }
         return observer.compute(usage, gone, situation -> plan(situation, balanceReplicas, imbalancePercent))
                 .thenComposeAsync(round -> carryOut(round, requested), loop)
                 .thenComposeAsync(nothing -> urgent || !gone.isEmpty() ? retire(log, gone) : DONE, loop);

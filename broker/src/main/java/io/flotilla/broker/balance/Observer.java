@@ -63,6 +63,11 @@ public final class Observer {
         return survey.get(maxAgeMs);
     }
 
+    /** See {@link UsageSurvey#getIfChanged}. */
+    CompletableFuture<Usage> idleUsage(long maxAgeMs) {
+        return survey.getIfChanged(maxAgeMs);
+    }
+
     /** Runs a computation on a blocking thread, with the image of the moment when the usage is known. */
     <T> CompletableFuture<T> compute(
             CompletableFuture<Usage> usage, Set<Integer> gone, Function<Situation, T> computation) {

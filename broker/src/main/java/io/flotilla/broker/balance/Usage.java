@@ -15,6 +15,9 @@ final class Usage {
     /** Traffic is averaged over about this long, so that a burst moves no leader. */
     private static final double TRAFFIC_WINDOW_SECONDS = 300;
 
+    /** A change of free space by less than this part of a disk is noise. */
+    private static final int NOISE_DIVISOR = 1_000;
+
     private static final Partition EMPTY = new Partition(0, 0);
 
     private final long nanos;
@@ -62,6 +65,14 @@ final class Usage {
             return new Disks(directories, free, leastFree, total, used, replicas);
         }
 
+        boolean isLike(@Nullable Disks other) {
+            return other != null
+                    && directories == other.directories
+                    && totalBytes == other.totalBytes
+                    && Math.abs(freeBytes - other.freeBytes) <= totalBytes / NOISE_DIVISOR
+                    && Math.abs(leastFreeBytes - other.leastFreeBytes) <= totalBytes / NOISE_DIVISOR;
+        }
+
         /** Some file systems report the largest number there is. */
         private static long plus(long sum, long bytes) {
             long limit = Long.MAX_VALUE / 4;
@@ -103,6 +114,17 @@ final class Usage {
         }
         double weight = Math.min(1, seconds / TRAFFIC_WINDOW_SECONDS);
         return (1 - weight) * before.bytesPerSecond() + weight * (bytes - before.bytes()) / seconds;
+    }
+
+    int partitions() {
+        return partitions.size();
+    }
+
+    /** Whether the same brokers answer, with the same disks and about the same free space. */
+    boolean hasDisksLike(Map<Integer, DescribeLogDirsResponse> answers) {
+        return answers.keySet().equals(brokers.keySet())
+                && answers.entrySet().stream()
+                        .allMatch(answer -> Disks.of(answer.getValue()).isLike(of(answer.getKey())));
     }
 
     /** Null for a broker that did not answer. */

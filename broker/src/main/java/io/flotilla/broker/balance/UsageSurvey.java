@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** Asks all living brokers for the sizes of their disks and replicas, one survey at a time. On one loop. */
@@ -21,22 +22,34 @@ public final class UsageSurvey {
     /** The survey goes on without a broker that takes longer, such as one whose disk hangs. */
     private static final long TIMEOUT_MS = 3_000;
 
+    /** With so many partitions, an idle balancer first checks whether the disks have changed at all. */
+    private static final int MANY_PARTITIONS = 5_000;
+
+    /** It still measures the replicas this often, because traffic that retention offsets changes no disk. */
+    private static final long MAX_REUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final DescribeLogDirsRequest EVERYTHING =
+            DescribeLogDirsRequest.builder().topics(null).build();
+    private static final DescribeLogDirsRequest DISKS_ONLY =
+            DescribeLogDirsRequest.builder().topics(List.of()).build();
+
+    /** Sends a request to a broker, which may be this one. */
+    public interface Ask
+            extends BiFunction<Integer, DescribeLogDirsRequest, CompletableFuture<DescribeLogDirsResponse>> {}
+
     private final EventLoop loop;
     private final Clock clock;
     private final Executor blocking;
     private final ClusterView view;
-    private final IntFunction<CompletableFuture<DescribeLogDirsResponse>> ask;
+    private final Ask ask;
     private CompletableFuture<Usage> latest = CompletableFuture.completedFuture(Usage.NONE);
     private List<Integer> asked = List.of();
     private long askedNanos;
 
-    /** @param ask describes all log directories of a broker, this one included */
-    public UsageSurvey(
-            EventLoop loop,
-            Clock clock,
-            Executor blocking,
-            ClusterView view,
-            IntFunction<CompletableFuture<DescribeLogDirsResponse>> ask) {
+    /** When the disks were last asked for, with or without their replicas. */
+    private long checkedNanos;
+
+    public UsageSurvey(EventLoop loop, Clock clock, Executor blocking, ClusterView view, Ask ask) {
         this.loop = loop;
         this.clock = clock;
         this.blocking = blocking;
@@ -46,23 +59,43 @@ public final class UsageSurvey {
 
     /** Completes on any thread. Starts a survey if the last one is older than this, or other brokers were alive then. */
     CompletableFuture<Usage> get(long maxAgeMs) {
-        List<Integer> alive =
-                view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
+        List<Integer> alive = alive();
         long now = clock.nanoTime();
         if (latest.isDone() && (!alive.equals(asked) || now - askedNanos >= TimeUnit.MILLISECONDS.toNanos(maxAgeMs))) {
             Usage before = latest.exceptionally(failure -> Usage.NONE).join();
             asked = alive;
             askedNanos = now;
-            latest = askAll(alive).thenApplyAsync(answers -> before.next(now, answers), blocking);
+            checkedNanos = now;
+            latest = askAll(alive, EVERYTHING).thenApplyAsync(answers -> before.next(now, answers), blocking);
         }
         return latest;
     }
 
-    private CompletableFuture<Map<Integer, DescribeLogDirsResponse>> askAll(List<Integer> brokers) {
+    /** Like {@link #get}, but in a large cluster the last usage stands while no disk has changed, and with it the last plan. */
+    CompletableFuture<Usage> getIfChanged(long maxAgeMs) {
+        Usage last = latest.isCompletedExceptionally() ? Usage.NONE : latest.getNow(Usage.NONE);
+        long now = clock.nanoTime();
+        if (last.partitions() < MANY_PARTITIONS || !alive().equals(asked) || now - askedNanos >= MAX_REUSE_NANOS) {
+            return get(maxAgeMs);
+        }
+        if (now - checkedNanos < TimeUnit.MILLISECONDS.toNanos(maxAgeMs)) {
+            return latest;
+        }
+        checkedNanos = now;
+        return askAll(asked, DISKS_ONLY)
+                .thenComposeAsync(disks -> last.hasDisksLike(disks) ? latest : get(maxAgeMs), loop);
+    }
+
+    private List<Integer> alive() {
+        return view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
+    }
+
+    private CompletableFuture<Map<Integer, DescribeLogDirsResponse>> askAll(
+            List<Integer> brokers, DescribeLogDirsRequest request) {
         Map<Integer, DescribeLogDirsResponse> answers = new TreeMap<>();
         List<CompletableFuture<Void>> calls = new ArrayList<>();
         for (int broker : brokers) {
-            calls.add(ask.apply(broker).thenAcceptAsync(answer -> answers.put(broker, answer), loop));
+            calls.add(ask.apply(broker, request).thenAcceptAsync(answer -> answers.put(broker, answer), loop));
         }
         CompletableFuture<Boolean> ended =
                 CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).handle((all, failure) -> true);

@@ -33,6 +33,11 @@ public interface Scheduler {
         return blocking();
     }
 
+    /** The number of processors that the broker may use. A simulation has eight, whatever machine runs it. */
+    default int processorCount() {
+        return 8;
+    }
+
     /** How busy the processors have been lately. In a simulation they are always free. */
     default Processors processors() {
         return Processors.FREE;

@@ -24,7 +24,6 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.message.DescribeLogDirsRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -64,11 +63,9 @@ public final class BalanceComponent implements Component {
     private static Observer observer(BrokerParts parts) {
         Clock clock = parts.environment().clock();
         Executor blocking = parts.environment().scheduler().blocking();
-        DescribeLogDirsRequest everything =
-                DescribeLogDirsRequest.builder().topics(null).build();
-        UsageSurvey survey =
-                new UsageSurvey(parts.metadataLoop(), clock, blocking, parts.view(), broker -> parts.controller()
-                        .askBroker(broker, ApiKey.DESCRIBE_LOG_DIRS, everything));
+        UsageSurvey survey = new UsageSurvey(
+                parts.metadataLoop(), clock, blocking, parts.view(), (broker, request) -> parts.controller()
+                        .askBroker(broker, ApiKey.DESCRIBE_LOG_DIRS, request));
         return new Observer(
                 parts.view(), image -> BalanceSettings.of(parts.layers(image), image), survey, clock, blocking);
     }

@@ -13,8 +13,7 @@ final class BrokerGauges {
     private BrokerGauges() {}
 
     static void follow(Metrics metrics, Replicas replicas, MetadataFollower metadata) {
-        metrics.gauge("flotilla_replicas", "Replicas open on this broker")
-                .follow(() -> replicas.all().size());
+        metrics.gauge("flotilla_replicas", "Replicas open on this broker").follow(replicas::count);
         count(
                 metrics.gauge("flotilla_replicas_leading", "Replicas that lead their partition"),
                 replicas,

@@ -6,6 +6,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.upkeep.Slices;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
@@ -39,28 +40,21 @@ final class BrokerLogDirs implements LogDirs {
 
     @Override
     public CompletableFuture<List<LogDir>> describe(Set<PartitionId> partitions) {
-        List<CompletableFuture<Placed>> sizes = new ArrayList<>();
-        for (Replica replica : replicas(partitions)) {
-            sizes.add(CompletableFuture.supplyAsync(
-                    () -> new Placed(
-                            replica.directory(),
-                            new ReplicaSize(
-                                    replica.id(),
-                                    replica.log().sizeInBytes(),
-                                    Math.max(0, replica.highWatermark() - replica.logEndOffset()),
-                                    false)),
-                    replica.loop()));
-        }
-        return CompletableFuture.allOf(sizes.toArray(CompletableFuture[]::new))
-                .thenCombine(moves.futures(), (all, futures) -> {
-                    List<Placed> placed = new ArrayList<>(
-                            sizes.stream().map(CompletableFuture::join).toList());
+        return Slices.collect(replicas(partitions), Replica::loop, BrokerLogDirs::placed)
+                .thenCombine(moves.futures(), (sizes, futures) -> {
+                    List<Placed> placed = new ArrayList<>(sizes);
                     futures.stream()
                             .filter(future -> partitions == null || partitions.contains(future.id()))
                             .forEach(future -> placed.add(future(future)));
                     return placed;
                 })
                 .thenApplyAsync(this::describe, blocking);
+    }
+
+    private static Placed placed(Replica replica) {
+        long lag = Math.max(0, replica.highWatermark() - replica.logEndOffset());
+        return new Placed(
+                replica.directory(), new ReplicaSize(replica.id(), replica.log().sizeInBytes(), lag, false));
     }
 
     /** Brokers ask about single partitions, and often: that is not to cost a look at each replica here. */

@@ -99,7 +99,7 @@ public final class InSyncComponent implements Component {
                     parts.config().nodeId());
         }
         problem = found;
-        return WATCH_MS + parts.replicas().all().size() / REPLICAS_PER_PAUSE_MS;
+        return WATCH_MS + parts.replicas().count() / REPLICAS_PER_PAUSE_MS;
     }
 
     private static String names(List<String> replicas) {

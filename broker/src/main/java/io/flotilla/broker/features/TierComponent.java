@@ -9,6 +9,7 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.broker.tier.DeletedTopics;
 import io.flotilla.broker.tier.StoreCalls;
 import io.flotilla.broker.tier.TierMetrics;
@@ -57,8 +58,8 @@ public final class TierComponent implements Component {
             warnOfTieredTopic(image);
             return;
         }
-        TieredPartitions partitions =
-                new TieredPartitions(parts.metadataLoop(), image.clusterId(), parts.replicas()::all, services);
+        TieredPartitions partitions = new TieredPartitions(
+                parts.metadataLoop(), image.clusterId(), () -> parts.replicas().with(Duty.TIERING), services);
         DeletedTopics deletedTopics = new DeletedTopics(
                 parts.metadataLoop(),
                 image.clusterId(),

@@ -42,9 +42,12 @@ record Beginning(int nodeId, long lostUntil, Collection<UUID> directories) {
 
     /** How it joins its group, also with data. */
     JoiningTerms terms(Assignment assignment, boolean internal) {
-        FirstElection first = assignment.replicas().get(0) == nodeId ? FirstElection.STAND : FirstElection.HOLD_BACK;
+        int preferred = assignment.replicas().get(0);
+        FirstElection first = preferred == nodeId ? FirstElection.STAND : FirstElection.HOLD_BACK;
         return new JoiningTerms(
-                members(assignment), assignment.isOnlyOn(nodeId), new RaftGroup.Options(internal, internal, first));
+                members(assignment),
+                assignment.isOnlyOn(nodeId),
+                new RaftGroup.Options(internal, internal, first, preferred));
     }
 
     /** Why a replica is not to be opened now, for people; null if it is. */

@@ -1,8 +1,8 @@
 package io.flotilla.broker.lifecycle;
 
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
@@ -11,16 +11,16 @@ import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.broker.metadata.leaders.Leaders.Leadership;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.upkeep.Slices;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +48,12 @@ public final class CatchUp {
     /** Only replicas that were out of sync at the last check. */
     private final Map<PartitionId, Long> outOfSyncSinceNanos = new ConcurrentHashMap<>();
 
+    /** What decides whether a replica is in sync. Images are equal only to themselves. */
+    private record Inputs(MetadataImage image, List<BrokerInfo> alive, long announcements, long groupChanges) {}
+
+    /** As they were before the last check of all replicas. */
+    private volatile @Nullable Inputs checked;
+
     public CatchUp(int nodeId, Replicas replicas, Leaders leaders, ClusterView cluster, Clock clock) {
         this.nodeId = nodeId;
         this.replicas = replicas;
@@ -65,7 +71,7 @@ public final class CatchUp {
     public CompletableFuture<List<String>> fallenBehind() {
         boolean isInMinority = isInMinority();
         outOfSyncSinceNanos.keySet().removeIf(id -> assignment(id) == null);
-        return select(replicas.all().stream(), replica -> {
+        return select(suspects(), replica -> {
             if (!isOutOfSync(replica, isInMinority)) {
                 outOfSyncSinceNanos.remove(replica.id());
                 return false;
@@ -73,6 +79,18 @@ public final class CatchUp {
             long now = clock.nanoTime();
             return now - outOfSyncSinceNanos.computeIfAbsent(replica.id(), id -> now) >= MAX_OUT_OF_SYNC_NANOS;
         });
+    }
+
+    /** The replicas that may be out of sync: while nothing changes, only those that were. */
+    private Stream<Replica> suspects() {
+        MetadataImage image = cluster.image();
+        Inputs now = new Inputs(image, cluster.aliveBrokers(image), leaders.announcements(), replicas.groupChanges());
+        // In format version 1 nobody announces that a replica has fallen behind.
+        if (now.equals(checked) && image.features().formatVersion() >= 2) {
+            return outOfSyncSinceNanos.keySet().stream().map(replicas::get).filter(Objects::nonNull);
+        }
+        checked = now;
+        return replicas.all().stream();
     }
 
     /**
@@ -88,19 +106,9 @@ public final class CatchUp {
 
     /** Tests each replica on its own loop. */
     private static CompletableFuture<List<String>> select(Stream<Replica> candidates, Predicate<Replica> test) {
-        Map<EventLoop, List<Replica>> byLoop =
-                candidates.collect(Collectors.groupingBy(Replica::loop, LinkedHashMap::new, Collectors.toList()));
-        CompletableFuture<Stream<String>> names = CompletableFuture.completedFuture(Stream.empty());
-        for (Map.Entry<EventLoop, List<Replica>> ofLoop : byLoop.entrySet()) {
-            CompletableFuture<List<String>> more = CompletableFuture.supplyAsync(
-                    () -> ofLoop.getValue().stream()
-                            .filter(test)
-                            .map(Replica::name)
-                            .toList(),
-                    ofLoop.getKey());
-            names = names.thenCombine(more, (known, found) -> Stream.concat(known, found.stream()));
-        }
-        return names.thenApply(all -> all.sorted().toList());
+        return Slices.<Replica, String>collect(
+                        candidates.toList(), Replica::loop, replica -> test.test(replica) ? replica.name() : null)
+                .thenApply(names -> names.stream().sorted().toList());
     }
 
     /** On the replica's loop. */

@@ -40,6 +40,11 @@ public final class ClusterAssignments implements Assignments {
     /** Those who wait for the next reading of the metadata; one serves all who asked before it began. */
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
+    /** Those who wait until this broker has applied the metadata up to an offset. */
+    private record Reading(long offset, long deadlineNanos, List<CompletableFuture<Void>> asked) {}
+
+    private final List<Reading> readings = new ArrayList<>();
+
     /**
      * @param loop the metadata partition's
      * @param concurrentMoves groups led by this broker that change their members at a time
@@ -61,6 +66,12 @@ public final class ClusterAssignments implements Assignments {
         this.isApplying = isApplying;
         this.controller = controller;
         this.slots = new MoveSlots(concurrentMoves);
+        metadata.subscribe(image -> {
+            if (!readings.isEmpty()) {
+                // In a task of its own, so that the replicas hear of the image first.
+                loop.execute(() -> List.copyOf(readings).forEach(this::end));
+            }
+        });
     }
 
     @Override
@@ -91,7 +102,10 @@ public final class ClusterAssignments implements Assignments {
         log.group().readIndex(new ReadIndexCallback() {
             @Override
             public void confirmed(long index) {
-                awaitImage(log.log().offsetAfter(index) - 1, clock.nanoTime() + PATIENCE_NANOS, asked);
+                Reading reading =
+                        new Reading(log.log().offsetAfter(index) - 1, clock.nanoTime() + PATIENCE_NANOS, asked);
+                readings.add(reading);
+                poll(reading);
             }
 
             @Override
@@ -101,15 +115,25 @@ public final class ClusterAssignments implements Assignments {
         });
     }
 
-    private void awaitImage(long offset, long deadlineNanos, List<CompletableFuture<Void>> asked) {
-        // A leader that has not heard of its partition's last assignment would act on an older one.
-        if (metadata.image().offset() >= offset && !isApplying.test(offset)) {
-            asked.forEach(one -> one.complete(null));
-        } else if (clock.nanoTime() - deadlineNanos >= 0) {
-            fail(asked);
-        } else {
-            loop.schedule(() -> awaitImage(offset, deadlineNanos, asked), LOOK_MS);
+    /** A new image ends most readings. Polls end those whose image takes several turns to apply, or never comes. */
+    private void poll(Reading reading) {
+        if (!end(reading)) {
+            loop.schedule(() -> poll(reading), LOOK_MS);
         }
+    }
+
+    /** Ends a reading if it is time, and returns whether it is over. */
+    private boolean end(Reading reading) {
+        // A leader that has not heard of its partition's last assignment would act on an older one.
+        if (metadata.image().offset() >= reading.offset() && !isApplying.test(reading.offset())) {
+            reading.asked().forEach(one -> one.complete(null));
+        } else if (clock.nanoTime() - reading.deadlineNanos() >= 0) {
+            fail(reading.asked());
+        } else {
+            return false;
+        }
+        readings.remove(reading);
+        return true;
     }
 
     private static void fail(List<CompletableFuture<Void>> asked) {

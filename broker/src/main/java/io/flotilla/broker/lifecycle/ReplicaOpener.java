@@ -59,6 +59,8 @@ public final class ReplicaOpener {
     /** Small, because the log before a metadata snapshot leaves the disk in whole segments. A larger batch gets a segment of its own. */
     private static final int METADATA_SEGMENT_BYTES = 1 << 20;
 
+    private static final int MIN_THREADS = 4;
+
     /** Spreads numbers that are near each other (Knuth's multiplicative hashing). */
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
@@ -95,7 +97,9 @@ public final class ReplicaOpener {
         this.rules = rules;
         this.peers = peers;
         this.restoredLogs = new RestoredLogs(environment);
-        this.queue = new OpeningQueue(environment.scheduler().blocking(), threads);
+        // More threads would starve the event loops, which run the elections of the replicas that are open.
+        int affordable = Math.max(MIN_THREADS, 2 * environment.scheduler().processorCount());
+        this.queue = new OpeningQueue(environment.scheduler().blocking(), Math.min(threads, affordable));
     }
 
     /** The files of a replica cannot be trusted; they are left as they are. */

@@ -15,6 +15,8 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.Shards;
+import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.LogFailure;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -71,6 +74,7 @@ public final class Replicas {
     private long doubtfulUntil = -1;
 
     private final Map<PartitionId, Replica> open;
+    private final AtomicLong listed = new AtomicLong();
     private final Obstacles obstacles;
     private final MetadataOpening metadataOpening;
 
@@ -115,7 +119,13 @@ public final class Replicas {
 
     /** All open replicas. Any thread. */
     public Collection<Replica> all() {
+        listed.addAndGet(open.size());
         return open.values();
+    }
+
+    /** The number of open replicas. Any thread. */
+    public int count() {
+        return open.size();
     }
 
     /** Replicas whose files are damaged, and how. Any thread. */
@@ -130,7 +140,22 @@ public final class Replicas {
 
     /** Has every partition led here let go of what its retention no longer asks for. Any thread. */
     public void enforceRetention() {
-        open.values().forEach(replica -> replica.loop().execute(replica::enforceRetention));
+        opener.shards().enforceRetention();
+    }
+
+    /** The open replicas that have a duty now. Any thread. */
+    public List<Replica> with(Duty duty) {
+        return opener.shards().replicasWith(duty);
+    }
+
+    /** See {@link Shards#groupChanges}. Any thread. */
+    long groupChanges() {
+        return opener.shards().groupChanges();
+    }
+
+    /** Counts the replicas that upkeep has visited and that {@link #all} has listed, for tests. */
+    public long visits() {
+        return opener.shards().upkeepVisits() + listed.get();
     }
 
     /** The log directories, whether they work or not. */

@@ -8,6 +8,8 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.upkeep.Duty;
+import io.flotilla.broker.replica.upkeep.Slices;
 import io.flotilla.log.LogCompaction;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,26 +120,28 @@ public final class Cleaner {
         long nowNanos = clock.nanoTime();
         leftAlone.values().removeIf(until -> nowNanos - until >= 0);
         uncleanable = leftAlone.size();
-        List<CompletableFuture<Candidate>> asked = new ArrayList<>();
-        for (Replica replica : replicas.all()) {
-            boolean wanted = replica.config().compact()
-                    && !replica.id().equals(PartitionId.METADATA)
-                    && !busy.contains(replica.id())
-                    && !leftAlone.containsKey(replica.id());
-            if (wanted) {
-                asked.add(CompletableFuture.supplyAsync(() -> candidate(replica), replica.loop()));
-            }
-        }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .exceptionally(failure -> null)
+        List<Replica> wanted = replicas.with(Duty.COMPACTION).stream()
+                .filter(replica -> !replica.id().equals(PartitionId.METADATA)
+                        && !busy.contains(replica.id())
+                        && !leftAlone.containsKey(replica.id()))
+                .toList();
+        return Slices.collect(wanted, Replica::loop, this::candidateOrNull)
                 .thenComposeAsync(
-                        all -> choose(asked.stream()
-                                .filter(answer -> !answer.isCompletedExceptionally())
-                                .map(CompletableFuture::join)
+                        candidates -> choose(candidates.stream()
                                 .filter(candidate ->
                                         !busy.contains(candidate.replica().id()))
                                 .toList()),
                         loop);
+    }
+
+    /** One log that cannot answer must not keep the others from being compacted. */
+    private @Nullable Candidate candidateOrNull(Replica replica) {
+        try {
+            return candidate(replica);
+        } catch (RuntimeException e) {
+            LOG.debug("{}: failed to measure what there is to compact", replica.name(), e);
+            return null;
+        }
     }
 
     private Candidate candidate(Replica replica) {

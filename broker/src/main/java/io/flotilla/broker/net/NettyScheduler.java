@@ -151,6 +151,11 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
+    public int processorCount() {
+        return Runtime.getRuntime().availableProcessors();
+    }
+
+    @Override
     public Processors processors() {
         return load.processors();
     }

@@ -86,6 +86,7 @@ final class GroupEvents implements GroupListener {
         if (anotherTerm) {
             inSyncReport.termBegan();
         }
+        shard.groupChanged();
         role = newRole;
         replica.term = newTerm;
         replica.leaderId = leader;
@@ -133,6 +134,7 @@ final class GroupEvents implements GroupListener {
     @Override
     public void membersChanged(MembersNews news) {
         minInSync.membersChanged();
+        shard.groupChanged();
         reconciler.changed(news);
     }
 

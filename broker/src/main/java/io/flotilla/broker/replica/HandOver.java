@@ -3,13 +3,13 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
-import java.util.ArrayList;
+import io.flotilla.broker.replica.upkeep.Slices;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /** Hands over what a broker leads before it stops, and gives the others a moment to take it. */
 public final class HandOver {
@@ -35,34 +35,29 @@ public final class HandOver {
         this.clock = clock;
     }
 
-    /** Completes when somebody has taken over all that anybody wants to, or at the deadline. */
-    public CompletableFuture<Void> run(long deadlineNanos) {
+    /**
+     * Completes when somebody has taken over all that anybody wants to, or at the deadline.
+     *
+     * @param stopping brokers that get no leadership, because they would only have to pass it on
+     */
+    public CompletableFuture<Void> run(Set<Integer> stopping, long deadlineNanos) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        begin().thenAccept(going -> watch(going, deadlineNanos, done));
+        Slices.<Replica, Replica>collect(
+                        replicas, Replica::loop, replica -> handOver(replica, stopping) ? replica : null)
+                .thenAccept(going -> watch(going, deadlineNanos, done));
         return done;
     }
 
-    /** Completes with the replicas that somebody is taking over. */
-    private CompletableFuture<List<Replica>> begin() {
-        List<CompletableFuture<Replica>> asked = new ArrayList<>();
-        for (Replica replica : replicas) {
-            asked.add(CompletableFuture.supplyAsync(() -> handOver(replica) ? replica : null, replica.loop()));
-        }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(all -> asked.stream()
-                .map(CompletableFuture::join)
-                .filter(Objects::nonNull)
-                .toList());
-    }
-
-    private boolean handOver(Replica replica) {
+    private boolean handOver(Replica replica, Set<Integer> stopping) {
+        IntPredicate stays = broker -> !stopping.contains(broker);
         if (replica.isLeading()) {
             for (Set<Integer> brokers : successors.apply(replica.id())) {
-                if (replica.group().handOver(brokers::contains)) {
+                if (replica.group().handOver(stays.and(brokers::contains))) {
                     return true;
                 }
             }
         }
-        return replica.group().handOver();
+        return replica.group().handOver(stays);
     }
 
     private void watch(List<Replica> going, long deadlineNanos, CompletableFuture<Void> done) {

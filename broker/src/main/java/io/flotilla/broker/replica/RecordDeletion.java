@@ -6,6 +6,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.wire.frame.ErrorCode;
@@ -72,13 +73,21 @@ final class RecordDeletion {
         }
     }
 
-    /** Whether {@link #rollExpired} closes the active segment by this time, tiered storage aside. */
-    boolean rollsBy(long timeMs) {
+    /** When {@link #rollExpired} or {@link #enforceRetention} has something to do next, local retention aside. */
+    long nextDueMs(long nowMs) {
         TopicConfig config = replica.config();
+        if (replica.isLeading() && retainedStart() > replica.logStartOffset()) {
+            return nowMs;
+        }
+        if (!config.delete()) {
+            return Deadlines.NEVER;
+        }
         long ageMs = maxAgeMs(config.retentionMs(), config.retentionBytes());
-        return config.delete()
-                && ageMs != Retention.UNLIMITED
-                && log.retention().isActiveOlderThan(ageMs, timeMs);
+        long rollMs =
+                ageMs == Retention.UNLIMITED ? Deadlines.NEVER : log.retention().nextRollMs(ageMs);
+        return replica.isLeading()
+                ? Math.min(rollMs, Retention.nextExpiryMs(log.tiering().pieces(), config.retentionMs(), nowMs))
+                : rollMs;
     }
 
     private static long maxAgeMs(long retentionMs, long retentionBytes) {

@@ -11,6 +11,7 @@ import io.flotilla.broker.membership.Reconciler;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.produce.ForcedSyncs;
 import io.flotilla.broker.replica.produce.ProduceResult;
+import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.Damage;
@@ -59,7 +60,12 @@ public final class Replica extends ReplicaView {
     private final GroupEvents events;
     private RaftGroup group;
     private ReplicaStorage storage;
-    private boolean resting;
+
+    /** Null unless it rests. Only {@link ReplicaUpkeep} writes it. */
+    ReplicaUpkeep.Rest rest;
+
+    /** A bit for each {@link Duty} for which it is enlisted. */
+    private int duties;
 
     private volatile Consumer<String> beginAnew = why -> {};
     private volatile Consumer<LogFailure> failedAlone = why -> {};
@@ -124,6 +130,7 @@ public final class Replica extends ReplicaView {
         wake();
         if (group != null) {
             configureDurability();
+            updateDuties();
         }
     }
 
@@ -273,24 +280,33 @@ public final class Replica extends ReplicaView {
     /**
      * Runs the log's periodic work; called every few seconds.
      *
-     * @return true if nothing is due for {@code restMs}: the replica then rests, and tells {@link ReplicaUpkeep} when it changes
+     * @return when something is due next; until then the replica rests, and tells {@link ReplicaUpkeep} if it changes
      */
-    boolean tick(long nowMs, long restMs) {
+    long tick(long nowMs) {
         log.tick(nowMs);
         sizeBytes = log.sizeInBytes();
         deletion.rollExpired(nowMs);
-        // Compaction and tiered storage change a log in the background.
-        resting = !config.compact()
-                && !config.tiering().uploads()
-                && !deletion.rollsBy(nowMs + restMs)
-                && log.mayRest(nowMs, restMs);
-        return resting;
+        updateDuties();
+        // Uploads and local retention have no deadlines.
+        long dueMs = config.tiering().uploads() ? nowMs : log.nextTickMs(nowMs);
+        return dueMs <= nowMs || !isServing() ? dueMs : Math.min(dueMs, deletion.nextDueMs(nowMs));
     }
 
     private void wake() {
-        if (resting) {
-            resting = false;
-            shard.upkeep().wake(this);
+        shard.upkeep().wake(this);
+    }
+
+    private void updateDuties() {
+        setDuty(Duty.COMPACTION, config.compact() && log.compaction().hasClosedSegments());
+        setDuty(Duty.TIERING, isTiered());
+        setDuty(Duty.TRANSACTIONS, lastStableOffset < highWatermark);
+    }
+
+    private void setDuty(Duty duty, boolean has) {
+        int bit = 1 << duty.ordinal();
+        if (has != ((duties & bit) != 0) && !closed) {
+            duties ^= bit;
+            shard.upkeep().setDuty(this, duty, has);
         }
     }
 
@@ -370,6 +386,7 @@ public final class Replica extends ReplicaView {
             openTransactions = undecided.openCount();
             oldestTransactionMs = undecided.oldestStartMs();
         }
+        updateDuties();
     }
 
     /** Hears of the disk. */
@@ -381,6 +398,11 @@ public final class Replica extends ReplicaView {
             storage.durable(lastIndex);
             group.appended(lastIndex);
             backlog.resume();
+        }
+
+        @Override
+        public void needsTick() {
+            wake();
         }
 
         @Override

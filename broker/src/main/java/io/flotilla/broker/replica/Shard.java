@@ -17,6 +17,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -57,6 +58,7 @@ public final class Shard {
 
     private long lastLogUpkeep;
     private boolean stopped;
+    private final AtomicLong groupChanges = new AtomicLong();
 
     /** Set from any thread. */
     volatile BooleanSupplier budgetExhausted = () -> false;
@@ -103,7 +105,7 @@ public final class Shard {
         this.remoteReads = remoteReads;
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
-        this.upkeep = new ReplicaUpkeep(new ProducerLimit(mostProducers, logThrottle));
+        this.upkeep = new ReplicaUpkeep(loop, clock, new ProducerLimit(mostProducers, logThrottle));
         this.host =
                 new GroupHost(nodeId, new Outbox(transport, loop, allocator, lost), loop, allocator, clock::nanoTime);
     }
@@ -172,6 +174,17 @@ public final class Shard {
 
     public void add(Replica replica) {
         upkeep.add(replica);
+        groupChanged();
+    }
+
+    /** A replica has opened, or has another role, leader, term or members. */
+    void groupChanged() {
+        groupChanges.incrementAndGet();
+    }
+
+    /** Counts the calls of {@link #groupChanged}. Any thread. */
+    long groupChanges() {
+        return groupChanges.get();
     }
 
     void remove(Replica replica) {
@@ -235,7 +248,7 @@ public final class Shard {
         }
         if (now - lastLogUpkeep >= ReplicaUpkeep.PASS_NANOS) {
             lastLogUpkeep = now;
-            upkeep.pass(now, clock.millis());
+            upkeep.pass();
             logBursts.summarize();
         }
     }

@@ -14,6 +14,7 @@ import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.remote.StoreHealth;
 import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
+import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.GroupId;
@@ -181,6 +182,28 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     /** The shard a partition belongs to, always the same one. */
     public Shard shardOf(PartitionId id) {
         return shardOf(id.topicId().hashCode(), id.partition());
+    }
+
+    /** The open replicas that have a duty now. */
+    public List<Replica> replicasWith(Duty duty) {
+        return shards.stream()
+                .flatMap(shard -> shard.upkeep().with(duty).stream())
+                .toList();
+    }
+
+    /** Has every partition led here delete what its retention no longer keeps. */
+    public void enforceRetention() {
+        shards.forEach(shard -> shard.loop().execute(shard.upkeep()::enforceRetention));
+    }
+
+    /** Grows whenever a replica opens, or gets another role, leader, term or members. */
+    public long groupChanges() {
+        return shards.stream().mapToLong(Shard::groupChanges).sum();
+    }
+
+    /** Counts the replicas that periodic upkeep has visited. Exact only while the loops stand still, as in a simulation. */
+    public long upkeepVisits() {
+        return shards.stream().mapToLong(shard -> shard.upkeep().visits()).sum();
     }
 
     /** Limits what this broker sends in all, per second, to new replicas that copy a log; shards have equal shares. */

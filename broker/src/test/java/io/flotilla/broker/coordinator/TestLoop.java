@@ -16,6 +16,7 @@ public final class TestLoop implements EventLoop, Clock {
     private long scheduled;
     private long timersFired;
     private boolean running;
+    private long skewMs;
 
     @Override
     public void execute(Runnable task) {
@@ -36,7 +37,12 @@ public final class TestLoop implements EventLoop, Clock {
 
     @Override
     public long millis() {
-        return now;
+        return now + skewMs;
+    }
+
+    /** Sets the wall clock forward, or back if negative. No time passes. */
+    public void shiftClock(long millis) {
+        skewMs += millis;
     }
 
     @Override

@@ -3,9 +3,12 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker that is to stop gives others the time to lead what it led, but no more than it may. */
 class HandOverTest {
@@ -15,9 +18,13 @@ class HandOverTest {
     final TestCluster cluster = new TestCluster();
 
     private CompletableFuture<Void> handOver(int broker) {
+        return handOver(broker, Set.of());
+    }
+
+    private CompletableFuture<Void> handOver(int broker, Set<Integer> stopping) {
         HandOver handOver = new HandOver(
                 cluster.broker(broker).replicas().all(), partition -> List.of(), cluster.loop, cluster.loop);
-        CompletableFuture<Void> done = handOver.run(cluster.loop.nanoTime() + DEADLINE_MS * 1_000_000);
+        CompletableFuture<Void> done = handOver.run(stopping, cluster.loop.nanoTime() + DEADLINE_MS * 1_000_000);
         cluster.loop.run();
         return done;
     }
@@ -35,6 +42,17 @@ class HandOverTest {
         cluster.letCommit();
         cluster.await(done::isDone);
         assertThat(cluster.replica(leader).isLeading()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aBrokerThatStopsTooGetsNothing(int which) {
+        int leader = cluster.awaitLeader();
+        int stopping = (leader + which) % 3 + 1;
+
+        cluster.await(handOver(leader, Set.of(stopping))::isDone);
+
+        assertThat(cluster.awaitLeader()).isNotIn(leader, stopping);
     }
 
     @Test

@@ -78,6 +78,42 @@ class RetentionTest {
     }
 
     @Test
+    void anIdlePartitionExpiresWhenTheClockJumpsForward() {
+        fill(TestCluster.TOPIC);
+        cluster.loop.advance(20_000);
+
+        cluster.loop.shiftClock(2 * Long.parseLong(DAY));
+        enforce();
+
+        assertStart(TestCluster.TOPIC, 7, 1);
+    }
+
+    @Test
+    void anIdlePartitionRollsInTimeAfterTheClockWasSetBack() {
+        cluster.configureTopic(Map.of("segment.ms", "60000"));
+        cluster.produce(leader, Batches.at(cluster.loop.millis(), "a"));
+        cluster.loop.advance(20_000);
+
+        cluster.loop.shiftClock(-Long.parseLong(DAY));
+        cluster.loop.advance(75_000);
+
+        assertStart(TestCluster.TOPIC, 0, 2);
+    }
+
+    @Test
+    void anIdlePartitionExpiresOnceItsRetentionIsOver() {
+        fill("brief", Map.of("retention.ms", "60000", "segment.ms", "1000"));
+        cluster.loop.advance(50_000);
+        enforce();
+        assertThat(cluster.replica("brief", leader).logStartOffset()).isZero();
+
+        cluster.loop.advance(20_000);
+        enforce();
+
+        assertStart("brief", 7, 1);
+    }
+
+    @Test
     void segmentsBeyondTheSizeGoOldestFirst() {
         fill("small", Map.of("retention.bytes", ONE_SEGMENT));
         enforce();

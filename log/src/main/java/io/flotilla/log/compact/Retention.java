@@ -1,5 +1,6 @@
 package io.flotilla.log.compact;
 
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.SegmentInfo;
 import java.util.List;
 
@@ -31,5 +32,17 @@ public final class Retention {
             excess -= segment.sizeInBytes();
         }
         return segments.get(segments.size() - 1).nextOffset();
+    }
+
+    /** When the next of these segments exceeds {@code retention.ms} that does not yet, or {@link Deadlines#NEVER}. */
+    public static long nextExpiryMs(List<SegmentInfo> segments, long retentionMs, long nowMs) {
+        long next = Deadlines.NEVER;
+        if (retentionMs != UNLIMITED) {
+            for (SegmentInfo segment : segments) {
+                long expiryMs = Deadlines.after(Deadlines.after(segment.newestMs(), retentionMs), 1);
+                next = expiryMs > nowMs ? Math.min(next, expiryMs) : next;
+            }
+        }
+        return next;
     }
 }

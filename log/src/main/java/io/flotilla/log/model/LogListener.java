@@ -14,6 +14,9 @@ public interface LogListener {
      */
     default void droppedSegments() {}
 
+    /** A read or background work has left something for the log's next tick, which may now be due earlier than it said. */
+    default void needsTick() {}
+
     /**
      * The log's directory failed and takes no more writes. Nothing not reported durable may be assumed to be on disk, and
      * nothing more will be reported. Memory and files can still be read. Called at most once.

@@ -1,5 +1,6 @@
 package io.flotilla.log.producer;
 
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
@@ -243,9 +244,12 @@ public final class ProducerState {
         }
     }
 
-    /** Whether {@link #expire} may forget a producer by this time. */
-    public boolean mayExpire(long byMs, long expirationMs, int most) {
-        return oldest != null && (byMs - oldest.lastSeenMs > expirationMs || producers.size() > most);
+    /** The time from which {@link #expire} may forget a producer. */
+    public long nextExpiryMs(long nowMs, long expirationMs, int most) {
+        if (oldest == null) {
+            return Deadlines.NEVER;
+        }
+        return producers.size() > most ? nowMs : Deadlines.after(oldest.lastSeenMs + 1, expirationMs);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.flotilla.log.mirror.MirrorCodec;
 import io.flotilla.log.mirror.MirrorHistory;
 import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.log.model.Configuration;
+import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.producer.Transactions;
@@ -248,8 +249,13 @@ public final class LogState {
 
     /** Whether the active segment has records, and its first batch came at least this long ago. */
     public boolean isActiveOlderThan(long ageMs, long nowMs) {
+        return nowMs >= activeReachesAgeMs(ageMs);
+    }
+
+    /** When the active segment's first batch is this old; {@link Deadlines#NEVER} while it has no records. */
+    public long activeReachesAgeMs(long ageMs) {
         Segment active = active();
-        return endOffset > active.baseOffset() && nowMs - active.firstAppendMs() >= ageMs;
+        return endOffset > active.baseOffset() ? Deadlines.after(active.firstAppendMs(), ageMs) : Deadlines.NEVER;
     }
 
     /**

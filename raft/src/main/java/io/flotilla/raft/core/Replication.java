@@ -262,6 +262,9 @@ final class Replication {
             return;
         }
         long prev = peer.nextIndex() - 1;
+        // A follower is not in sync until it has synced the term's first entry, and the creation of a topic waits for
+        // that.
+        boolean joins = log.termAt(prev) != replica.term();
         Replicate intent = new Replicate(
                 peer.node,
                 replica.term(),
@@ -269,7 +272,7 @@ final class Replication {
                 log.termAt(prev),
                 peer.nextIndex(),
                 log.commitIndex(),
-                peer.isAwaited() || peer.window.isHalfFull() || requiresMoreThanMajority());
+                peer.isAwaited() || joins || peer.window.isHalfFull() || requiresMoreThanMajority());
         peer.setIntent(intent);
         replica.outbox.replicate(intent);
     }

@@ -12,6 +12,9 @@ import java.util.Map;
 final class ElectionSlots {
     private static final int SLOTS = 200;
 
+    /** Only for groups that clients wait for, so that thousands of idle ones cannot keep them out. */
+    private static final int RESERVED_SLOTS = 100;
+
     /** Half a second at the usual tick. */
     private static final int TICKS_PER_ELECTION = 25;
 
@@ -29,9 +32,14 @@ final class ElectionSlots {
         }
     }
 
+    /** The number of ticks so far. */
+    long now() {
+        return tick;
+    }
+
     /** True if another election may begin. */
-    boolean isFree() {
-        return since.size() < SLOTS;
+    boolean isFree(boolean urgent) {
+        return since.size() < (urgent ? SLOTS + RESERVED_SLOTS : SLOTS);
     }
 
     /** A group stands for election. */

@@ -9,12 +9,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -47,6 +50,9 @@ public final class GroupHost {
     /** So many of the latest closings are told again: more than a failing disk brings about at once. */
     private static final int MAX_CLOSED = 20_000;
 
+    /** So many groups hear in one task that a broker is down. */
+    private static final int GROUPS_PER_TASK = 500;
+
     private final int nodeId;
     private final Outbox outbox;
     private final Executor loop;
@@ -73,6 +79,13 @@ public final class GroupHost {
 
     private Runnable onPostponed = this::sendPostponed;
     private boolean noticesScheduled;
+    private boolean turnsScheduled;
+
+    /** For each broker that is up, the tick in which it last opened a group or won a group's first election. */
+    private final Map<Integer, Long> progress = new HashMap<>();
+
+    /** For each broker that has just gone down, the groups that may not know it yet. */
+    private final Map<Integer, Deque<RaftGroup>> untold = new TreeMap<>();
 
     /** @param nanoTime a monotonic clock */
     public GroupHost(int nodeId, Outbox outbox, Executor loop, ByteBufAllocator allocator, LongSupplier nanoTime) {
@@ -113,6 +126,7 @@ public final class GroupHost {
      * since is not the one that the broker may still know.
      */
     public void nodeUp(int node) {
+        tellDown(node, Integer.MAX_VALUE);
         nodesUp.add(node);
         sendGroups(node, CLOSED, List.copyOf(closed));
         sendGroups(node, OPEN, List.copyOf(groups.keySet()));
@@ -124,9 +138,36 @@ public final class GroupHost {
      */
     public void nodeDown(int node) {
         if (nodesUp.remove(node)) {
-            for (RaftGroup group : List.copyOf(groups.values())) {
-                group.peerDown(node);
-            }
+            progress.remove(node);
+            Deque<RaftGroup> queue = new ArrayDeque<>(groups.size());
+            List<RaftGroup> idle = new ArrayList<>();
+            groups.values().forEach(group -> (group.options().internal() || group.isInUse() ? queue : idle).add(group));
+            queue.addAll(idle);
+            untold.put(node, queue);
+            tellDown(node, GROUPS_PER_TASK);
+        }
+    }
+
+    /** Tells so many more groups that a broker is down, and leaves the rest to another task. */
+    private void tellDown(int node, int count) {
+        Deque<RaftGroup> queue = untold.get(node);
+        if (queue == null) {
+            return;
+        }
+        for (int i = 0; i < count && !queue.isEmpty(); i++) {
+            tellDown(node, queue.remove());
+        }
+        if (queue.isEmpty()) {
+            untold.remove(node);
+        } else {
+            loop.execute(() -> tellDown(node, GROUPS_PER_TASK));
+        }
+    }
+
+    private static void tellDown(int node, RaftGroup group) {
+        RaftCore core = group.core();
+        if (!group.isClosed() && (core.peersUp().contains(node) || core.leaderId() == node)) {
+            group.peerDown(node);
         }
     }
 
@@ -190,6 +231,10 @@ public final class GroupHost {
     public void receive(int from, GroupId id, RaftMessage message, ByteBuf payload) {
         RaftGroup group = groups.get(id);
         if (group != null && nodesUp.contains(from)) {
+            if (!untold.isEmpty()) {
+                // Otherwise it would refuse its vote to the successor of a dead leader.
+                untold.keySet().forEach(node -> tellDown(node, group));
+            }
             group.receive(from, message, payload);
         }
     }
@@ -204,6 +249,9 @@ public final class GroupHost {
         frame.skipBytes(1);
         byte kind = frame.readByte();
         boolean isUp = nodesUp.contains(from);
+        if (isUp && kind != CLOSED) {
+            progressed(from);
+        }
         List<GroupId> answers = new ArrayList<>();
         while (frame.isReadable()) {
             GroupId id = GroupId.read(frame);
@@ -331,7 +379,32 @@ public final class GroupHost {
             elections.begin(group);
         } else {
             elections.end(group);
+            if (!turnsScheduled && ticking.hasTurns()) {
+                turnsScheduled = true;
+                loop.execute(this::startTurns);
+            }
         }
+    }
+
+    private void startTurns() {
+        turnsScheduled = false;
+        ticking.startTurns(elections);
+    }
+
+    /** The number of ticks so far. */
+    long ticks() {
+        return elections.now();
+    }
+
+    /** A broker has opened a group, or won a group's first election. */
+    void progressed(int node) {
+        progress.put(node, ticks());
+    }
+
+    /** {@link Long#MAX_VALUE} for a broker that is down. */
+    long ticksSinceProgress(int node) {
+        Long last = progress.get(node);
+        return last == null ? Long.MAX_VALUE : ticks() - last;
     }
 
     /** A group is taken in: brokers that have it open already hear that it is open here too. */

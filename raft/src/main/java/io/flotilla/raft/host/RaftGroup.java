@@ -15,6 +15,7 @@ import io.flotilla.raft.core.TransferResult;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
+import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
@@ -32,8 +33,13 @@ public final class RaftGroup {
      * @param promptCommits followers hear of a commit in the same turn of the loop; otherwise with the next entries or
      *     heartbeat, which saves messages
      * @param first what this replica does about the group's first leader
+     * @param preferred the node whose replica is to stand first, or {@link RaftCore#NO_NODE} if that is not known
      */
-    public record Options(boolean internal, boolean promptCommits, FirstElection first) {}
+    public record Options(boolean internal, boolean promptCommits, FirstElection first, int preferred) {
+        public Options(boolean internal, boolean promptCommits, FirstElection first) {
+            this(internal, promptCommits, first, RaftCore.NO_NODE);
+        }
+    }
 
     /** How a replica of a fresh group goes about the first election. */
     public enum FirstElection {
@@ -44,6 +50,9 @@ public final class RaftGroup {
         /** As in any other election. */
         AS_ALWAYS
     }
+
+    /** A group counts as in use for so long after it committed records. */
+    private static final long IN_USE_NANOS = 60_000_000_000L;
 
     private final GroupId id;
     private final RaftCore core;
@@ -69,6 +78,12 @@ public final class RaftGroup {
     private Role role = Role.FOLLOWER;
     private NodeSet inSync = NodeSet.EMPTY;
     private long copiedIndex;
+
+    /** The term of the last commit. A term's first commit is its opening entry, which says nothing about use. */
+    private int committedTerm;
+
+    private boolean wasUsed;
+    private long usedNanos;
     private boolean incomplete;
     private boolean awaitsDisk = true;
     private boolean working;
@@ -94,7 +109,7 @@ public final class RaftGroup {
         this.feed = new FollowerFeed(this, storage, outbox, host);
         this.snapshots = new SnapshotFeed(this, storage, outbox, host.linkThrottle());
         this.intake = new SnapshotIntake(this, storage, listener, new IncomingSnapshot(host.allocator()));
-        this.succession = new Succession(core, host, id, options.first());
+        this.succession = new Succession(core, host, id, options);
     }
 
     public GroupId id() {
@@ -273,6 +288,25 @@ public final class RaftGroup {
         }
     }
 
+    /** True if this replica is to stand for election without waiting for its timer. */
+    boolean hasTurn() {
+        return succession.hasTurn();
+    }
+
+    /** Stands for election if it is this replica's turn. */
+    void takeTurn() {
+        input(() -> {
+            if (succession.takeTurn()) {
+                core.campaign();
+            }
+        });
+    }
+
+    /** True if the group committed records lately, so that clients are likely to wait for it. */
+    boolean isInUse() {
+        return wasUsed && host.nanoTime() - usedNanos < IN_USE_NANOS;
+    }
+
     void peerUp(int node) {
         input(() -> {
             core.nodeUp(node);
@@ -303,6 +337,9 @@ public final class RaftGroup {
         try {
             RaftMessage step = message instanceof AppendRequest append ? entries.open(append, payload) : message;
             receivedPayload = payload;
+            if (step instanceof VoteRequest request) {
+                succession.askedForVote(request);
+            }
             input(() -> {
                 if (!(step instanceof AppendRequest request) || canContinueWith(request)) {
                     core.step(from, step);
@@ -479,6 +516,11 @@ public final class RaftGroup {
     }
 
     private void committed(long commitIndex) {
+        if (committedTerm == core.term()) {
+            wasUsed = true;
+            usedNanos = host.nanoTime();
+        }
+        committedTerm = core.term();
         intake.reached(commitIndex);
         listener.committed(commitIndex);
         if (role == Role.LEADER) {

@@ -3,6 +3,7 @@ package io.flotilla.raft.host;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.host.RaftGroup.FirstElection;
+import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.NodeSet;
 
 /**
@@ -13,6 +14,9 @@ final class Succession {
     /** How long the other replicas of a fresh group leave the first election to the one that stands. */
     private static final int TICKS_TO_HOLD_BACK = 25;
 
+    /** How long they leave it to a preferred replica whose broker is busy with the same for other groups. */
+    private static final int MAX_TICKS_TO_HOLD_BACK = 500;
+
     /** The replica that stands first asks again in ticks 1, 2 and 4; later its election timer does. */
     private static final int LAST_EARLY_RETRY_TICK = 4;
 
@@ -20,18 +24,28 @@ final class Succession {
     private final GroupHost host;
     private final GroupId id;
     private final FirstElection first;
+    private final int preferred;
     private int heldBackTicks;
+
+    /** This replica leaves the election to the preferred one: it has heard of no leader since it was opened. */
+    private boolean defers;
+
+    /** The host's tick in which it first held back for that reason, or -1. */
+    private long defersSince = -1;
+
     private int standingTicks;
     private boolean standNext;
 
     /** This is the preferred replica of a group that had a leader before, and it has heard of none since it was opened. */
     private boolean restarted;
 
-    Succession(RaftCore core, GroupHost host, GroupId id, FirstElection first) {
+    Succession(RaftCore core, GroupHost host, GroupId id, RaftGroup.Options options) {
         this.core = core;
         this.host = host;
         this.id = id;
-        this.first = first;
+        this.first = options.first();
+        this.preferred = options.preferred();
+        this.defers = first == FirstElection.HOLD_BACK && !options.internal();
         this.restarted = first == FirstElection.STAND && !isFresh();
     }
 
@@ -40,9 +54,26 @@ final class Succession {
         return first == FirstElection.STAND && isFresh();
     }
 
-    /** True if this tick is to pass unused, because another replica of a fresh group goes first. */
+    /** True if this tick is to pass unused, because another replica of a fresh or restarted group goes first. */
     boolean holdsBack() {
-        return first == FirstElection.HOLD_BACK && isFresh() && ++heldBackTicks <= TICKS_TO_HOLD_BACK;
+        return (first == FirstElection.HOLD_BACK && isFresh() && ++heldBackTicks <= TICKS_TO_HOLD_BACK)
+                || awaitsPreferred();
+    }
+
+    /** With thousands of groups, the preferred replica's turn can be seconds away. Whoever won before it would have to hand over. */
+    private boolean awaitsPreferred() {
+        if (!defers || host.ticksSinceProgress(preferred) > TICKS_TO_HOLD_BACK) {
+            return false;
+        }
+        defersSince = defersSince < 0 ? host.ticks() : defersSince;
+        return host.ticks() - defersSince <= MAX_TICKS_TO_HOLD_BACK;
+    }
+
+    /** A candidate with less of the log may need this replica to stand instead. */
+    void askedForVote(VoteRequest request) {
+        defers = defers
+                && request.lastIndex() >= core.lastIndex()
+                && request.lastTerm() >= core.termAt(core.lastIndex());
     }
 
     /** True if this replica is to stand again in this tick: the others may have opened the fresh group only after it asked. */
@@ -57,7 +88,12 @@ final class Succession {
 
     /** The group has a leader, or an election is under way. */
     void roleChanged() {
-        restarted &= core.role() == Role.FOLLOWER && core.leaderId() == RaftCore.NO_NODE;
+        boolean waits = core.role() == Role.FOLLOWER && core.leaderId() == RaftCore.NO_NODE;
+        if (defers && core.leaderId() == preferred && preferred != RaftCore.NO_NODE) {
+            host.progressed(preferred);
+        }
+        restarted &= waits;
+        defers &= waits;
     }
 
     /** A broker is gone. */
@@ -65,9 +101,13 @@ final class Succession {
         standNext = node == core.leaderId() && isSuccessor(node);
     }
 
+    boolean hasTurn() {
+        return standNext || restarted;
+    }
+
     /** True once if this replica is to stand for election now, as successor of a leader that is gone or after a restart. */
     boolean takeTurn() {
-        boolean turn = standNext || restarted;
+        boolean turn = hasTurn();
         standNext = false;
         restarted = false;
         return turn;

@@ -1,5 +1,6 @@
 package io.flotilla.raft.host;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,45 +19,86 @@ final class TickQueue {
     private final Set<RaftGroup> internal = new LinkedHashSet<>();
     private final Set<RaftGroup> active = new LinkedHashSet<>();
 
-    /** Those that may start an election. They wait while no slot is free, without holding up the others. */
+    // The others may start an election. They wait while no slot is free, without holding up those above.
+    // A group with a turn stands at once; a leaderless one when its timer expires.
+    private final Set<RaftGroup> turnsInUse = new LinkedHashSet<>();
+    private final Set<RaftGroup> leaderlessInUse = new LinkedHashSet<>();
+    private final Set<RaftGroup> turns = new LinkedHashSet<>();
     private final Set<RaftGroup> leaderless = new LinkedHashSet<>();
 
+    /** In the order of their ticks. */
+    private final List<Set<RaftGroup>> queues =
+            List.of(internal, active, turnsInUse, leaderlessInUse, turns, leaderless);
+
     void add(RaftGroup group) {
-        if (group.options().internal()) {
-            internal.add(group);
-        } else if (group.waitsForLeader()) {
-            move(group, active, leaderless);
-        } else {
-            move(group, leaderless, active);
+        Set<RaftGroup> queue = queueOf(group);
+        if (!queue.contains(group)) {
+            remove(group);
+            queue.add(group);
         }
     }
 
-    private static void move(RaftGroup group, Set<RaftGroup> from, Set<RaftGroup> to) {
-        if (to.add(group)) {
-            from.remove(group);
+    private Set<RaftGroup> queueOf(RaftGroup group) {
+        if (group.options().internal()) {
+            return internal;
         }
+        if (!group.waitsForLeader()) {
+            return active;
+        }
+        if (group.isInUse()) {
+            return group.hasTurn() ? turnsInUse : leaderlessInUse;
+        }
+        return group.hasTurn() ? turns : leaderless;
     }
 
     void remove(RaftGroup group) {
-        internal.remove(group);
-        active.remove(group);
-        leaderless.remove(group);
+        for (int i = 0; i < queues.size(); i++) {
+            if (queues.get(i).remove(group)) {
+                return;
+            }
+        }
     }
 
     boolean isEmpty() {
-        return internal.isEmpty() && active.isEmpty() && leaderless.isEmpty();
+        for (int i = 0; i < queues.size(); i++) {
+            if (!queues.get(i).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a group waits for nothing but a free slot. */
+    boolean hasTurns() {
+        return !turnsInUse.isEmpty() || !turns.isEmpty();
     }
 
     /** Ticks the groups whose turn it is, internal ones first. A group that needs another tick adds itself again. */
     void tick(ElectionSlots elections) {
         // All are taken first, for a tick can move its group to another set.
-        for (List<RaftGroup> due : List.of(oldest(internal), oldest(active), oldest(leaderless))) {
-            for (RaftGroup group : due) {
-                if (elections.isFree() || !group.waitsForLeader()) {
+        List<List<RaftGroup>> due = new ArrayList<>(queues.size());
+        queues.forEach(queue -> due.add(oldest(queue)));
+        for (List<RaftGroup> groups : due) {
+            for (RaftGroup group : groups) {
+                if (!group.waitsForLeader() || elections.isFree(group.options().internal() || group.isInUse())) {
                     remove(group);
                     group.tick();
                 }
             }
+        }
+    }
+
+    /** Fills the free slots between two ticks. No election timer advances. */
+    void startTurns(ElectionSlots elections) {
+        startTurns(turnsInUse, true, elections);
+        startTurns(turns, false, elections);
+    }
+
+    private static void startTurns(Set<RaftGroup> queue, boolean urgent, ElectionSlots elections) {
+        for (int i = 0; i < TICKS_PER_TURN && !queue.isEmpty() && elections.isFree(urgent); i++) {
+            RaftGroup group = queue.iterator().next();
+            queue.remove(group);
+            group.takeTurn();
         }
     }
 

@@ -278,9 +278,13 @@ class ComingAndGoingTest extends ThreeBrokers {
         }
         openInternal(internal);
         cluster.cutOff(1);
-        cluster.tick(1);
+        cluster.node(2).host.tick();
+        cluster.node(3).host.tick();
+        cluster.runUntil(() -> ledAgain(internal) >= 200);
         assertThat(ledAgain(internal)).isLessThan(internal);
-        assertThat(cluster.leader(internal)).isIn(cluster.node(2), cluster.node(3));
+        assertThat(List.of(cluster.node(2), cluster.node(3)))
+                .anyMatch(node -> node.members.get(internal).role == Role.LEADER);
+        cluster.run();
     }
 
     /** Node 1 is away, and node 3 has lost its votes in many groups: those have to wait. */

@@ -10,6 +10,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
@@ -22,6 +23,7 @@ public final class NewLeaders {
     /** Leaders of so many partitions are waited for. */
     static final int MOST_AWAITED = 100;
 
+    /** Announcements of leaders end a wait at once. The rest, such as the metadata and the time, is polled. */
     private static final long LOOK_MS = 5;
 
     /** Leaders are elected in a moment; a client that is ready to wait longer than this gets its answer without them. */
@@ -50,32 +52,41 @@ public final class NewLeaders {
     /** Completes with the response when there is no more to wait for, or after the timeout all the same. */
     <R> CompletableFuture<R> await(EventLoop loop, List<String> topics, long timeoutMs, R response) {
         CompletableFuture<R> done = new CompletableFuture<>();
-        look(loop, topics, clock.nanoTime(), Math.min(timeoutMs, MOST_WAIT_MS), response, done);
-        return done;
+        long startNanos = clock.nanoTime();
+        Runnable look = () -> Steps.take(done, () -> {
+            long waitedMs = (clock.nanoTime() - startNanos) / 1_000_000;
+            if (waitedMs >= Math.min(timeoutMs, MOST_WAIT_MS) || areReady(topics, waitedMs < MAX_IN_SYNC_WAIT_MS)) {
+                done.complete(response);
+            }
+        });
+        AtomicBoolean isPosted = new AtomicBoolean();
+        Runnable unwatch = cluster.watchAnnouncements(() -> {
+            if (isPosted.compareAndSet(false, true)) {
+                loop.execute(() -> {
+                    isPosted.set(false);
+                    look.run();
+                });
+            }
+        });
+        poll(loop, look, done);
+        return done.whenComplete((answer, failure) -> unwatch.run());
     }
 
-    private <R> void look(
-            EventLoop loop,
-            List<String> topics,
-            long startNanos,
-            long timeoutMs,
-            R response,
-            CompletableFuture<R> done) {
-        long waitedMs = (clock.nanoTime() - startNanos) / 1_000_000;
-        boolean needsFollowers = waitedMs < MAX_IN_SYNC_WAIT_MS;
+    private static void poll(EventLoop loop, Runnable look, CompletableFuture<?> done) {
+        look.run();
+        if (!done.isDone()) {
+            loop.schedule(() -> poll(loop, look, done), LOOK_MS);
+        }
+    }
+
+    private boolean areReady(List<String> topics, boolean needsFollowers) {
         List<TopicInfo> known = topics.stream()
                 .map(cluster.image()::topic)
                 .filter(Objects::nonNull)
                 .toList();
         boolean isAwaited = known.stream().mapToInt(TopicInfo::partitions).sum() <= MOST_AWAITED;
-        boolean isReady = known.size() == topics.size()
+        return known.size() == topics.size()
                 && (!isAwaited || known.stream().allMatch(topic -> isLed(topic, needsFollowers)));
-        if (isReady || waitedMs >= timeoutMs) {
-            done.complete(response);
-        } else {
-            loop.schedule(
-                    () -> Steps.take(done, () -> look(loop, topics, startNanos, timeoutMs, response, done)), LOOK_MS);
-        }
     }
 
     private boolean isLed(TopicInfo topic, boolean needsFollowers) {

@@ -14,17 +14,27 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TransferLeaderRequest;
 import io.flotilla.wire.message.TransferLeaderResponse;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
  * TransferLeader (32012), private to brokers: hands over a partition led here. Also the asking side: a transfer of a partition
- * that is led elsewhere goes to its leader, unless the target says that it is stopping or repairing its replica.
+ * that is led elsewhere goes to its leader, unless the target says that it is stopping, still opens many replicas, or is repairing this one.
  */
 public final class TransferLeaderHandler
         implements Handler<TransferLeaderRequest, TransferLeaderResponse>, LeaderTransfer {
     private static final long TIMEOUT_MS = 10_000;
     private static final long PROBE_TIMEOUT_MS = 2_000;
+
+    /** A broker that hangs must not delay another one's stop for long. */
+    private static final long STOPPING_PROBE_TIMEOUT_MS = 200;
+
+    /** A broker with more replicas to open has no time to lead more. */
+    private static final int MAX_OPENING = 100;
+
     private static final long LOOK_MS = 20;
     private static final int LOOKS = 100;
 
@@ -83,20 +93,35 @@ public final class TransferLeaderHandler
                         : CompletableFuture.completedFuture(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE));
     }
 
+    /** Asks these brokers whether they are stopping. One that does not answer counts as staying. Never fails; completes on any thread. */
+    public static CompletableFuture<Set<Integer>> findStopping(Peers peers, List<Integer> brokers) {
+        Set<Integer> found = ConcurrentHashMap.newKeySet();
+        // Every broker has a replica of the metadata.
+        return CompletableFuture.allOf(brokers.stream()
+                        .map(broker -> probe(peers, PartitionId.METADATA, broker, STOPPING_PROBE_TIMEOUT_MS)
+                                .handle((fit, failure) -> failure == null && !fit && found.add(broker)))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(answered -> found);
+    }
+
+    private static CompletableFuture<Boolean> probe(Peers peers, PartitionId partition, int target, long timeoutMs) {
+        TransferLeaderRequest probe = request(partition, target).probe(true).build();
+        return peers.<TransferLeaderResponse>call(target, ApiKey.TRANSFER_LEADER, (short) 0, probe, timeoutMs)
+                .thenApply(response -> response.errorCode() != ErrorCode.REPLICA_NOT_AVAILABLE.code());
+    }
+
     /** A replica that is stopping or being repaired would only give the leadership away again, and pause its clients twice. */
     private CompletableFuture<Boolean> isFit(PartitionId partition, int target) {
         if (target == nodeId) {
             return isFitHere(partition);
         }
-        TransferLeaderRequest probe = request(partition, target).probe(true).build();
-        return peers.<TransferLeaderResponse>call(target, api(), (short) 0, probe, PROBE_TIMEOUT_MS)
-                .handle((response, failure) ->
-                        failure == null && response.errorCode() != ErrorCode.REPLICA_NOT_AVAILABLE.code());
+        return probe(peers, partition, target, PROBE_TIMEOUT_MS).exceptionally(failure -> false);
     }
 
     private CompletableFuture<Boolean> isFitHere(PartitionId partition) {
         Replica replica = replicas.get(partition);
-        return replica == null || stopping.getAsBoolean()
+        boolean isOpening = replicas.opening().waiting() > MAX_OPENING && !partition.equals(PartitionId.METADATA);
+        return replica == null || isOpening || stopping.getAsBoolean()
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.supplyAsync(() -> replica.isServing() && !replica.isRepairing(), replica.loop());
     }

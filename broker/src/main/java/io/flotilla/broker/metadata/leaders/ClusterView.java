@@ -59,6 +59,11 @@ public final class ClusterView {
         return leaders.announcements();
     }
 
+    /** See {@link Leaders#watch}. */
+    public Runnable watchAnnouncements(Runnable watcher) {
+        return leaders.watch(watcher);
+    }
+
     public boolean isAlive(int brokerId) {
         return brokerId == self.id() || liveness.isAlive(brokerId);
     }

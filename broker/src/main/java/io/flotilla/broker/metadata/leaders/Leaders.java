@@ -4,9 +4,11 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.quorum.NodeSet;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -25,6 +27,8 @@ public final class Leaders implements LeaderTable {
     private final Set<UUID> newTopics = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong announcements = new AtomicLong();
+    private final Queue<Runnable> watchers = new ConcurrentLinkedQueue<>();
+
     private long unsweptDeletions;
 
     /**
@@ -74,7 +78,7 @@ public final class Leaders implements LeaderTable {
             newTopics.add(partition.topicId());
         }
         boolean isNews = leaders.merge(partition, announced, Leaders::newer) == announced;
-        announcements.incrementAndGet();
+        announced();
         return isNews;
     }
 
@@ -89,7 +93,7 @@ public final class Leaders implements LeaderTable {
                 partition,
                 (id, known) ->
                         known.leader().brokerId() == brokerId ? new Leadership(known.leader(), NodeSet.EMPTY) : known);
-        announcements.incrementAndGet();
+        announced();
     }
 
     /** Notes whether a broker's replica of a partition is offline. */
@@ -99,7 +103,18 @@ public final class Leaders implements LeaderTable {
             NodeSet now = isOffline ? before.with(brokerId) : before.without(brokerId);
             return now.isEmpty() ? null : now;
         });
+        announced();
+    }
+
+    private void announced() {
         announcements.incrementAndGet();
+        watchers.forEach(Runnable::run);
+    }
+
+    /** Calls the watcher after each announcement, on any thread, until somebody runs the result. The watcher must be quick. */
+    public Runnable watch(Runnable watcher) {
+        watchers.add(watcher);
+        return () -> watchers.remove(watcher);
     }
 
     /** Counts the announcements that have taken effect. While it stays the same, so does what is known of existing partitions. */

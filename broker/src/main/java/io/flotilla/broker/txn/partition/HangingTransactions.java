@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TransactionOutcome;
 import io.flotilla.broker.txn.TxnPartition;
@@ -67,8 +68,8 @@ public final class HangingTransactions {
     public CompletableFuture<Void> check(long minAgeMs) {
         MetadataImage image = cluster.image();
         List<CompletableFuture<List<Suspect>>> found = new ArrayList<>();
-        for (Replica replica : replicas.all()) {
-            if (replica.isLeading() && replica.lastStableOffset() < replica.highWatermark()) {
+        for (Replica replica : replicas.with(Duty.TRANSACTIONS)) {
+            if (replica.isLeading()) {
                 found.add(CompletableFuture.supplyAsync(() -> suspects(replica, image, minAgeMs), replica.loop()));
             }
         }
