@@ -2,10 +2,13 @@ package io.flotilla.bench;
 
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.profile.Profiler;
+import io.flotilla.bench.report.Comparison;
+import io.flotilla.bench.report.ComparisonReport;
 import io.flotilla.cli.ExtraCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,9 +23,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Compare Flotilla with Apache Kafka on this machine.",
             "",
-            "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory, one system at a time,"
-                    + " in turns A-B-B-A. Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about 45 minutes on two cores. It needs a source checkout."
+            "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory, one system at a time."
+                    + " Everything that is started is stopped and deleted at the end. With the defaults it"
+                    + " takes about 45 minutes on two cores. It needs a source checkout, and kcat for highest_rate."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -40,17 +43,31 @@ public final class BenchCommand implements ExtraCommand {
             names = "--workloads",
             paramLabel = "LIST",
             description =
-                    "What to measure: standard, all, or with commas between produce_1k, produce_100b, produce_lz4, produce_zstd,"
-                            + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, services_50, lagging_readers,"
+                    "What to measure: standard, all, or with commas between steady_6k, latency_fractions, produce_1k, produce_100b, produce_lz4, produce_zstd,"
+                            + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, highest_rate, services_50, lagging_readers,"
                             + " transactions_1, transactions_16, share_8, quota, event_loops, idle_1000, rebalance_200, failover, tls_1k,"
-                            + " partitions_10k, partitions_50k (default: ${DEFAULT-VALUE}, which runs most of them once and repeats four).")
+                            + " partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
+                            + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need).")
     private String workloads = Plan.STANDARD;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "How often each system is measured, 1 to 20; A-B-B-A is 2 (default: ${DEFAULT-VALUE}).")
-    private int rounds = 2;
+            description =
+                    "How often each system is measured, 1 to 20; A-B-B-A is 2 (default: 1 for the standard plan, else 2).")
+    private Integer rounds;
+
+    @Option(
+            names = "--smoke",
+            description =
+                    "Only check that everything runs, with tiny sizes and no warm-up; writes no page unless --docs names one.")
+    private boolean smoke;
+
+    @Option(
+            names = "--from",
+            paramLabel = "FILE",
+            description = "Measure nothing, but report the raw figures that a run has saved, even an interrupted one.")
+    private Path from;
 
     @Option(
             names = "--out",
@@ -81,7 +98,7 @@ public final class BenchCommand implements ExtraCommand {
 
     @Override
     public Integer call() throws IOException {
-        if (rounds < 1 || rounds > MOST_ROUNDS) {
+        if (rounds != null && (rounds < 1 || rounds > MOST_ROUNDS)) {
             throw common.refuse("--rounds " + rounds + ": must be 1 to " + MOST_ROUNDS);
         }
         if (part != null && !PART_NAME.matcher(part).matches()) {
@@ -96,21 +113,42 @@ public final class BenchCommand implements ExtraCommand {
         Profiler.Event event = Profiler.Event.named(profileEvent)
                 .orElseThrow(() -> common.refuse(
                         "--profile-event: there is no '" + profileEvent + "'; there are " + Profiler.Event.names()));
+        common.forComparison(plan.standard() && !profiling, smoke);
         common.check();
+        if (from != null) {
+            return report(from);
+        }
         if (profiling && !common.writesDocs()) {
             throw common.refuse("--profile has nothing to do with --no-docs");
         }
-        common.requireFree(chosen.stream()
-                .mapToDouble(workload -> workload.mostGb(common.scale()))
-                .sum());
+        common.requireFree(plan.mostGb(common.scale()));
         return Session.run(common, spec.commandLine().getErr(), session -> {
             if (profiling) {
                 new ProfileRun(session, common, event).run(chosen);
                 return 0;
             }
-            ComparisonRun run = new ComparisonRun(session, common, plan, rounds, part);
+            ComparisonRun run =
+                    new ComparisonRun(session, common, plan, rounds == null ? plan.defaultRounds() : rounds, part);
             return run.run(spec.commandLine().getOut(), out) ? 0 : 1;
         });
+    }
+
+    private int report(Path saved) throws IOException {
+        Comparison comparison;
+        try {
+            comparison = Comparison.read(saved);
+        } catch (IOException e) {
+            throw common.refuse("--from " + saved + ": must be the raw figures of a comparison; " + e.getMessage());
+        }
+        ComparisonReport report = new ComparisonReport(comparison);
+        report.print(spec.commandLine().getOut());
+        Optional<Path> page = common.docs(Path.of(System.getProperty("flotilla.home", ".")));
+        if (page.isPresent()) {
+            report.write(
+                    page.get(),
+                    part == null ? comparison.settings().getOrDefault("part", ComparisonReport.MAIN_PART) : part);
+        }
+        return 0;
     }
 
     private Plan plan(String option, String names) {

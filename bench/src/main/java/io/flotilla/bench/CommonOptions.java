@@ -36,7 +36,7 @@ final class CommonOptions {
             description =
                     "Comma-separated systems to measure: flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync,"
                             + " bare-durable"
-                            + " (default: flotilla,kafka for a comparison, plus kafka-fsync and bare-durable in the standard plan; otherwise flotilla).")
+                            + " (default: flotilla,kafka for a comparison, plus bare-durable in the standard plan; otherwise flotilla).")
     private String systems;
 
     @Option(
@@ -44,7 +44,7 @@ final class CommonOptions {
             paramLabel = "DIR",
             description =
                     "Where flotilla-other is: another version's distribution, or its checkout once it is built (default: this"
-                            + " one, with --other-options).")
+                            + " one, with --other-options). Without --systems, the standard plan runs partitions_10k on it.")
     private Path other;
 
     @Option(
@@ -104,6 +104,19 @@ final class CommonOptions {
     @Option(names = "--no-docs", description = "Print only.")
     private boolean noDocs;
 
+    private boolean smoke;
+    private boolean standardPlan;
+
+    /** What a comparison adds to these options; call it before {@link #check}. */
+    void forComparison(boolean standardPlan, boolean smoke) {
+        this.standardPlan = standardPlan;
+        this.smoke = smoke;
+    }
+
+    boolean smoke() {
+        return smoke;
+    }
+
     /** Refuses what is wrong, before anything is started. */
     void check() {
         systems(SystemUnderTest.FLOTILLA.option());
@@ -137,7 +150,7 @@ final class CommonOptions {
     }
 
     boolean writesDocs() {
-        return !noDocs;
+        return !noDocs && (docs != null || !smoke);
     }
 
     /** @param unsaid whom to measure when the user has not said it */
@@ -149,7 +162,7 @@ final class CommonOptions {
         if (!(scale >= LEAST_SCALE && scale <= MOST_SCALE)) {
             throw refuse("--scale " + scale + ": must be 0.01 to 10");
         }
-        return scale;
+        return smoke ? LEAST_SCALE : scale;
     }
 
     String heap() {
@@ -172,9 +185,14 @@ final class CommonOptions {
         if (systems != null) {
             return List.of();
         }
-        return secure
-                ? List.of(SystemUnderTest.KAFKA_FSYNC)
-                : List.of(SystemUnderTest.KAFKA_FSYNC, SystemUnderTest.BARE_DURABLE);
+        List<SystemUnderTest> references = new ArrayList<>();
+        if (!secure) {
+            references.add(SystemUnderTest.BARE_DURABLE);
+        }
+        if (other != null) {
+            references.add(SystemUnderTest.FLOTILLA_OTHER);
+        }
+        return references;
     }
 
     /** The parent of the temporary directory; null for the system's own place. */
@@ -198,7 +216,8 @@ final class CommonOptions {
 
     /** Where the other version of Flotilla is; null if it is this one, or not measured. */
     Path other() {
-        boolean wanted = systems(SystemUnderTest.FLOTILLA.option()).contains(SystemUnderTest.FLOTILLA_OTHER);
+        boolean wanted = systems(SystemUnderTest.FLOTILLA.option()).contains(SystemUnderTest.FLOTILLA_OTHER)
+                || (standardPlan && references().contains(SystemUnderTest.FLOTILLA_OTHER));
         if (wanted != (other != null || otherOptions != null || !otherProperties.isEmpty() || otherAcls > 0)) {
             throw refuse(
                     "--systems flotilla-other goes together with --other or --other-options, --other-set or --other-acls");
@@ -240,7 +259,7 @@ final class CommonOptions {
 
     /** The page to write, which is {@code defaultPage} in the checkout's docs unless the user names one; empty for none. */
     Optional<Path> docs(Path home, String defaultPage) {
-        if (noDocs) {
+        if (!writesDocs()) {
             return Optional.empty();
         }
         return Optional.of(docs == null ? home.resolve("docs").resolve(defaultPage) : docs);
@@ -268,6 +287,7 @@ final class CommonOptions {
                 + otherSettings("--other-set %s=%s ")
                 + (otherAcls == 0 ? "" : "--other-acls " + otherAcls + " ");
         String where = brokerCpus.isEmpty() ? "" : "--broker-cpus " + brokerCpus + " --load-cpus " + loadCpus + " ";
-        return whom + whose + where + (secure ? "--secure " : "") + "--scale " + scale + " --heap " + heap;
+        return whom + whose + where + (secure ? "--secure " : "") + (smoke ? "--smoke" : "--scale " + scale)
+                + " --heap " + heap;
     }
 }

@@ -1,23 +1,25 @@
 package io.flotilla.bench;
 
 import io.flotilla.bench.cluster.BenchCluster;
+import io.flotilla.bench.cluster.Kcat;
 import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.LatencyCurve;
+import io.flotilla.bench.load.Step;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.load.clients.Stopwatch;
 import io.flotilla.bench.report.Comparison;
 import io.flotilla.bench.report.Comparison.Run;
-import io.flotilla.bench.report.ComparisonTable;
-import io.flotilla.bench.report.DocPage;
-import io.flotilla.bench.report.LatencyReport;
+import io.flotilla.bench.report.ComparisonReport;
 import io.flotilla.bench.report.Machine;
-import io.flotilla.bench.report.Rows;
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,16 @@ final class ComparisonRun {
     private final Plan plan;
     private final int rounds;
     private final String part;
+    private final List<Run> runs = new ArrayList<>();
+    private final Stopwatch elapsed = new Stopwatch();
+
+    /** Where the figures go after each workload. */
+    private Path saved;
+
+    private String otherBuild = "";
+
+    /** Records per second that latency_fractions divides; 0 until a system has found it. */
+    private int referenceRate;
 
     /** @param part of the page that is made anew, or null for the one that the systems suggest */
     ComparisonRun(Session session, CommonOptions options, Plan plan, int rounds, String part) {
@@ -47,80 +59,66 @@ final class ComparisonRun {
     /**
      * Runs it all, prints the table and writes the files.
      *
-     * @param rawFigures null for the place beside the page
+     * @param rawFigures null for a file in the build directory; a page gets its own copy at the end
      * @return whether nothing failed
      */
     boolean run(PrintWriter out, Path rawFigures) throws IOException {
-        long startNanos = System.nanoTime();
-        List<Run> runs = new ArrayList<>();
+        Path home = session.installation().home();
+        String name = part + "-" + System.currentTimeMillis() / 1_000 + ".json";
+        saved = rawFigures == null ? home.resolve("bench").resolve("target").resolve(name) : rawFigures;
+        otherBuild = Machine.buildIn(session.installation().other());
+        session.progress(
+                "figures are saved as they come; report them at any time with: bin/flotilla bench --from %s", saved);
+        if (plan.workloads().contains(Workload.HIGHEST_RATE) && !Kcat.isInstalled()) {
+            session.progress("WARNING: %s", Kcat.MISSING);
+        }
         for (int round = 1; round <= rounds; round++) {
-            for (SystemUnderTest system : order(systems, round)) {
-                Run run = new Run(round, system.option(), new LinkedHashMap<>(), new LinkedHashMap<>());
-                for (List<Workload> onOneCluster : byCluster(plan.workloads(system, round))) {
-                    measure(
-                            system,
-                            onOneCluster,
-                            run,
-                            runs.isEmpty() && run.figures().isEmpty());
-                }
-                runs.add(run);
-            }
+            measure(round);
         }
-        long minutes = Duration.ofNanos(System.nanoTime() - startNanos).toMinutes();
-        Comparison comparison = new Comparison(session.machine(), command(), settings(minutes), runs);
-        LatencyReport latency = new LatencyReport(comparison, systems);
-        List<Rows> tables = tables(comparison, latency);
-        tables.forEach(table -> out.println(table.text()));
-        comparison.failures().forEach((what, why) -> out.println("FAILED  " + what + ": " + why));
-        out.flush();
-        Optional<Path> docs = options.docs(session.installation().home());
-        Path raw = rawFigures == null ? docs.map(this::besides).orElse(null) : rawFigures;
-        if (raw != null) {
-            Session.writeJson(raw, comparison);
-            session.progress("raw figures are in %s", raw);
-        }
+        Comparison comparison = comparison(true);
+        comparison.write(saved);
+        ComparisonReport report = new ComparisonReport(comparison);
+        report.print(out);
+        session.progress("raw figures are in %s", saved);
+        Optional<Path> docs = options.docs(home);
         if (docs.isPresent()) {
-            if (!latency.isEmpty()) {
-                Path pictures = Files.createDirectories(docs.get().resolveSibling("benchmarks"));
-                Files.writeString(pictures.resolve(part + ".svg"), latency.svg());
-            }
-            DocPage.put(docs.get(), part, page(comparison, tables, !latency.isEmpty()));
+            report.write(docs.get(), part);
             session.progress("the table is in %s", docs.get());
         }
         return comparison.failures().isEmpty();
     }
 
-    private List<Rows> tables(Comparison comparison, LatencyReport latency) {
-        List<Rows> tables = new ArrayList<>();
-        if (!latency.isEmpty()) {
-            tables.add(latency.table());
+    /** Systems take turns for each kind of cluster, so that the figures of a row are close in time. */
+    private void measure(int round) throws IOException {
+        List<SystemUnderTest> order = order(systems, round);
+        if (plan.workloads().contains(Workload.LATENCY_FRACTIONS) && order.contains(SystemUnderTest.KAFKA)) {
+            order = order(kafkaFirst(systems), round);
         }
-        bySystems(plan, systems)
-                .forEach((columns, workloads) -> tables.add(ComparisonTable.of(comparison, columns, workloads)));
-        return tables;
-    }
-
-    /** Groups the workloads other than the latency curve by the systems that run them, so that no table has an empty column. */
-    static Map<List<SystemUnderTest>, List<Workload>> bySystems(Plan plan, List<SystemUnderTest> systems) {
-        Map<List<SystemUnderTest>, List<Workload>> groups = new LinkedHashMap<>();
-        for (Workload workload : plan.workloads()) {
-            List<SystemUnderTest> columns = systems.stream()
-                    .filter(system -> plan.workloads(system, 1).contains(workload))
-                    .toList();
-            if (workload != Workload.LATENCY_CURVE && !columns.isEmpty()) {
-                groups.computeIfAbsent(columns, key -> new ArrayList<>()).add(workload);
+        Map<SystemUnderTest, Run> own = new LinkedHashMap<>();
+        order.forEach(system ->
+                own.put(system, new Run(round, system.option(), new LinkedHashMap<>(), new LinkedHashMap<>())));
+        runs.addAll(own.values());
+        for (List<Workload> group : byCluster(plan.workloads())) {
+            for (SystemUnderTest system : order) {
+                Deque<Workload> left = new ArrayDeque<>(group);
+                left.removeIf(workload -> !plan.runs(workload, system));
+                while (!left.isEmpty()) {
+                    measureOnOneCluster(system, left, own.get(system));
+                }
             }
         }
-        return groups;
+    }
+
+    /** Kafka's highest rate sets the load of the others. */
+    private static List<SystemUnderTest> kafkaFirst(List<SystemUnderTest> systems) {
+        return systems.stream()
+                .sorted(Comparator.comparing(system -> system != SystemUnderTest.KAFKA))
+                .toList();
     }
 
     /** What does not sync is told apart from what does. */
     private static String suggestedPart(List<SystemUnderTest> systems) {
-        return systems.contains(SystemUnderTest.FLOTILLA_WRITE_CACHING) ? "write-caching" : "comparison";
-    }
-
-    private Path besides(Path page) {
-        return page.resolveSibling("benchmarks").resolve(part + ".json");
+        return systems.contains(SystemUnderTest.FLOTILLA_WRITE_CACHING) ? "write-caching" : ComparisonReport.MAIN_PART;
     }
 
     /** A-B, then B-A: who comes first has a colder machine, and who comes second a disk that is still busy. */
@@ -142,41 +140,67 @@ final class ComparisonRun {
         return groups;
     }
 
-    /**
-     * Starts a cluster, and adds the figures and failures of its workloads to {@code run}.
-     *
-     * @param isFirst whether nothing has been measured yet; later, a cluster that does not start must not discard the figures so far
-     */
-    private void measure(SystemUnderTest system, List<Workload> workloads, Run run, boolean isFirst)
-            throws IOException {
+    /** Takes workloads from {@code left} until none is left or one has failed, whose remains must not burden the next. */
+    private void measureOnOneCluster(SystemUnderTest system, Deque<Workload> left, Run run) throws IOException {
         session.progress("round %d of %d: starting three brokers of %s", run.round(), rounds, system.option());
-        try (BenchCluster cluster = session.start(system, workloads.get(0).cluster())) {
-            for (Workload workload : workloads) {
-                measure(cluster, workload, run);
+        boolean started = false;
+        try (BenchCluster cluster = session.start(system, left.element().cluster())) {
+            started = true;
+            boolean usable = true;
+            while (usable && !left.isEmpty()) {
+                usable = measure(cluster, left.remove(), run) && cluster.allBrokersRun();
             }
-        } catch (CommandException e) {
-            if (session.ending() || isFirst) {
-                throw e;
+            session.progress("deleting the cluster");
+        } catch (IOException | RuntimeException e) {
+            if (started) {
+                fail(run, "cluster", e);
             }
-            run.failures().put("cluster", e.getMessage());
-            session.progress("round %d, %s FAILED: %s", run.round(), system.option(), e.getMessage());
+            while (!started && !left.isEmpty()) {
+                fail(run, left.remove().option(), e);
+            }
         }
     }
 
-    private void measure(BenchCluster cluster, Workload workload, Run run) throws IOException {
+    /** Returns whether the cluster is as the next workload expects it. */
+    private boolean measure(BenchCluster cluster, Workload workload, Run run) throws IOException {
         String what = "round %d, %s, %s".formatted(run.round(), run.system(), workload.option());
-        try {
-            Map<String, Double> measured = workload.measure(session.target(cluster));
-            run.figures().put(workload.option(), measured);
-            session.progress("%s: %s", what, text(workload, measured));
-        } catch (CommandException e) {
-            if (session.ending()) {
-                throw e;
-            }
-            // One workload that fails must not hide the others.
-            run.failures().put(workload.option(), e.getMessage());
-            session.progress("%s FAILED: %s", what, e.getMessage());
+        if (workload == Workload.HIGHEST_RATE && !Kcat.isInstalled()) {
+            fail(run, workload.option(), new CommandException(Kcat.MISSING));
+            return true;
         }
+        Step step = new Step(note -> session.progress("%s: %s", what, note), referenceRate);
+        step.progress("started at minute " + minutes());
+        try {
+            Map<String, Double> measured =
+                    step.run(workload.bound(options.scale()), () -> workload.measure(session.target(cluster, step)));
+            run.figures().put(workload.option(), measured);
+            step.progress(text(workload, measured));
+        } catch (CommandException e) {
+            if (!step.figures().isEmpty()) {
+                run.figures().put(workload.option(), step.figures());
+            }
+            fail(run, workload.option(), e);
+            return false;
+        } finally {
+            if (workload == Workload.LATENCY_FRACTIONS && referenceRate == 0) {
+                referenceRate = step.figures()
+                        .getOrDefault(LatencyCurve.HIGHEST_RATE, 0.0)
+                        .intValue();
+            }
+        }
+        comparison(false).write(saved);
+        return true;
+    }
+
+    /** A failure costs its row, unless this program is being ended. */
+    private void fail(Run run, String what, Exception failure) throws IOException {
+        if (session.ending()) {
+            throw new CommandException("interrupted");
+        }
+        String why = failure instanceof CommandException ? failure.getMessage() : failure.toString();
+        run.failures().put(what, why);
+        session.progress("round %d, %s, %s FAILED: %s", run.round(), run.system(), what, why);
+        comparison(false).write(saved);
     }
 
     /** A workload that is too short for a figure leaves it out. */
@@ -196,42 +220,23 @@ final class ComparisonRun {
         return "bin/flotilla bench " + options.text() + " --rounds " + rounds + names + place;
     }
 
-    private Map<String, String> settings(long minutes) {
+    private long minutes() {
+        return (long) elapsed.seconds() / 60;
+    }
+
+    private Comparison comparison(boolean finished) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("heap", options.heap());
         settings.put("scale", Double.toString(options.scale()));
         settings.put("rounds", Integer.toString(rounds));
-        settings.put("minutes", Long.toString(minutes));
-        return settings;
-    }
-
-    private String page(Comparison comparison, List<Rows> tables, boolean withCurves) throws IOException {
-        StringBuilder page = new StringBuilder();
-        page.append("Measured on ").append(comparison.machine().text()).append(".\n\n");
-        page.append("```\n").append(comparison.command()).append("\n```\n\n");
-        page.append("Three brokers of ")
-                .append(options.heap())
-                .append(" heap each, replication factor 3, acks=all, scale ")
-                .append(options.scale())
-                .append("; the run took ")
-                .append(comparison.settings().get("minutes"))
-                .append(" minutes. A figure with a range is the median of several rounds; ratios are of medians.\n\n");
-        for (SystemUnderTest system : systems) {
-            page.append(described(system));
+        settings.put("minutes", Long.toString(minutes()));
+        settings.put("systems", systems.stream().map(SystemUnderTest::option).collect(Collectors.joining(",")));
+        settings.put("part", part);
+        settings.put("kafka", session.installation().kafkaVersion());
+        settings.put("finished", Boolean.toString(finished));
+        if (systems.contains(SystemUnderTest.FLOTILLA_OTHER)) {
+            settings.put("other", otherBuild);
         }
-        if (withCurves) {
-            page.append("\n![Latency against offered load](benchmarks/%s.svg)\n".formatted(part));
-        }
-        tables.forEach(table -> page.append('\n').append(table.markdown()));
-        page.append(DocPage.failures(comparison.failures()));
-        page.append("\nThe raw figures are in [%1$s.json](benchmarks/%1$s.json).\n".formatted(part));
-        return page.toString();
-    }
-
-    private String described(SystemUnderTest system) throws IOException {
-        String version = system == SystemUnderTest.FLOTILLA_OTHER
-                ? ", commit " + Machine.commitOf(session.installation().home(system))
-                : "";
-        return "- `" + system.option() + "` " + system.durability() + version + ".\n";
+        return new Comparison(session.machine(), command(), settings, runs);
     }
 }

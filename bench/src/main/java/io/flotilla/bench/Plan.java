@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Which workloads each system runs in each round. Workloads that a user names run everywhere. The standard plan fits into an hour by
+ * Which workloads each system runs. Workloads that a user names run everywhere. The standard plan saves time by
  * running each only where the report needs it.
  *
  * @param workloads in the order in which they run
@@ -18,43 +18,53 @@ import org.jspecify.annotations.NullMarked;
 record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> references) {
     static final String STANDARD = "standard";
 
-    private static final Set<Workload> ON_REQUEST = EnumSet.of(
-            Workload.LATENCY_1K,
-            Workload.END_TO_END,
-            Workload.LAGGING_READERS,
-            Workload.TRANSACTIONS_1,
-            Workload.QUOTA,
-            Workload.REBALANCE_200);
+    private static final Set<Workload> BESIDE_KAFKA = EnumSet.of(
+            Workload.STEADY_6K,
+            Workload.LATENCY_FRACTIONS,
+            Workload.CONSUME_1K,
+            Workload.HIGHEST_RATE,
+            Workload.IDLE_1000,
+            Workload.FAILOVER,
+            Workload.PARTITIONS_10K,
+            Workload.TOPICS_3K);
 
-    /** Their ratios lie so near their targets that the machine's drift matters. */
-    private static final Set<Workload> EVERY_ROUND =
-            EnumSet.of(Workload.PRODUCE_1K, Workload.PRODUCE_LZ4, Workload.PRODUCE_ZSTD, Workload.SPREAD_300);
-
-    private static final Set<Workload> AGAINST_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
-    private static final Set<Workload> WITHOUT_KAFKA = EnumSet.of(Workload.PARTITIONS_10K, Workload.PARTITIONS_50K);
+    private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
+    private static final Set<Workload> ALONE = EnumSet.of(Workload.TOPICS_SERIES, Workload.PARTITIONS_100K);
 
     static Plan of(List<Workload> workloads) {
         return new Plan(workloads, false, List.of());
     }
 
     static Plan standardWith(List<SystemUnderTest> references) {
-        return new Plan(List.copyOf(EnumSet.complementOf(EnumSet.copyOf(ON_REQUEST))), true, references);
+        Set<Workload> all = EnumSet.copyOf(BESIDE_KAFKA);
+        all.addAll(BESIDE_THE_FLOOR);
+        all.addAll(ALONE);
+        return new Plan(List.copyOf(all), true, references);
     }
 
-    /** Returns the workloads of a system in a round, counted from 1. */
-    List<Workload> workloads(SystemUnderTest system, int round) {
-        return workloads.stream()
-                .filter(workload -> workload.isFor(system) && (!standard || isNeeded(workload, system, round)))
-                .toList();
+    int defaultRounds() {
+        return standard ? 1 : 2;
     }
 
-    private boolean isNeeded(Workload workload, SystemUnderTest system, int round) {
-        if (round > 1 && !EVERY_ROUND.contains(workload)) {
-            return false;
-        }
+    boolean runs(Workload workload, SystemUnderTest system) {
+        return workload.isFor(system) && (!standard || isNeeded(workload, system));
+    }
+
+    private boolean isNeeded(Workload workload, SystemUnderTest system) {
         if (references.contains(system)) {
-            return system.isStandIn() ? AGAINST_THE_FLOOR.contains(workload) : workload == Workload.LATENCY_CURVE;
+            return system.isStandIn() ? BESIDE_THE_FLOOR.contains(workload) : workload == Workload.PARTITIONS_10K;
         }
-        return !system.isKafka() || !WITHOUT_KAFKA.contains(workload);
+        return !system.isKafka() || BESIDE_KAFKA.contains(workload);
+    }
+
+    /** The most GB that a cluster holds at a time. */
+    double mostGb(double scale) {
+        double kept = 0;
+        double most = 0;
+        for (Workload workload : workloads) {
+            most = Math.max(most, kept + workload.mostGb(scale));
+            kept += workload.discardsRecords() ? 0 : workload.mostGb(scale);
+        }
+        return most;
     }
 }

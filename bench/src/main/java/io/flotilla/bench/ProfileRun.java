@@ -43,7 +43,7 @@ final class ProfileRun {
         session.progress("starting three brokers of %s", system.option());
         try (BenchCluster cluster = session.start(system, workload.cluster())) {
             // A broker that failover kills can tell nothing any more.
-            List<Long> pids = workload == Workload.FAILOVER || workload == Workload.PARTITIONS_50K
+            List<Long> pids = workload.killsBroker()
                     ? cluster.pids().subList(0, cluster.pids().size() - 1)
                     : cluster.pids();
             Target.Begin begin = () -> {

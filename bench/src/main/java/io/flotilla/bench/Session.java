@@ -8,6 +8,7 @@ import io.flotilla.bench.cluster.OwnProcesses;
 import io.flotilla.bench.cluster.Programs;
 import io.flotilla.bench.cluster.Security;
 import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.Step;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.report.Machine;
@@ -25,11 +26,17 @@ final class Session implements AutoCloseable {
     /** Exit code of a program that was ended by Ctrl-C. */
     private static final int INTERRUPTED = 130;
 
+    /** A deleted topic frees its disk space before the next workload. */
+    private static final String QUICK_DELETION = "log.segment.delete.delay.ms=1000\n";
+
+    private static final String LARGE_HEAP = "2g";
+
     private final Installation installation;
     private final OwnProcesses processes;
     private final Programs programs;
     private final String heap;
     private final double scale;
+    private final boolean smoke;
     private final String otherProperties;
     private final int otherAcls;
     private final PrintWriter progress;
@@ -45,6 +52,7 @@ final class Session implements AutoCloseable {
         this.installation = Installation.ofThisProgram(options.other(), options.otherOptions());
         this.heap = options.heap();
         this.scale = options.scale();
+        this.smoke = options.smoke();
         this.otherProperties = options.otherProperties();
         this.otherAcls = options.otherAcls();
         this.progress = progress;
@@ -97,23 +105,29 @@ final class Session implements AutoCloseable {
     /** @param moreProperties as {@link BenchCluster#start} takes them */
     BenchCluster start(SystemUnderTest system, String moreProperties) throws IOException {
         programs.fillMemory();
-        return start(system, programs, moreProperties);
+        return start(system, programs, heap, moreProperties);
     }
 
     /** Starts a further cluster, and leaves the page cache to the one that runs. */
     BenchCluster startBeside(SystemUnderTest system, String moreProperties) throws IOException {
-        return start(system, programs, moreProperties);
+        return start(system, programs, heap, moreProperties);
     }
 
     /** Starts the kind of cluster that a workload needs. */
     BenchCluster start(SystemUnderTest system, Workload.Cluster kind) throws IOException {
-        if (kind != Workload.Cluster.EMPTY) {
+        if (!smoke && (kind == Workload.Cluster.SHARED || kind == Workload.Cluster.SECURED)) {
             programs.fillMemory();
         }
-        return start(system, kind == Workload.Cluster.SECURED ? programs.secured() : programs, "");
+        return switch (kind) {
+            case SHARED -> start(system, programs, heap, QUICK_DELETION);
+            case SECURED -> start(system, programs.secured(), heap, "");
+            case EMPTY -> start(system, programs, heap, "");
+            case LARGE -> start(system, programs, LARGE_HEAP, "");
+        };
     }
 
-    private BenchCluster start(SystemUnderTest system, Programs programs, String moreProperties) throws IOException {
+    private BenchCluster start(SystemUnderTest system, Programs programs, String heap, String moreProperties)
+            throws IOException {
         boolean isOther = system == SystemUnderTest.FLOTILLA_OTHER;
         String properties = moreProperties + (isOther ? otherProperties : "");
         BenchCluster cluster = BenchCluster.start(system, installation, processes, programs, heap, properties);
@@ -126,7 +140,11 @@ final class Session implements AutoCloseable {
     }
 
     Target target(BenchCluster cluster, Target.Begin onMeasured) {
-        return new Target(cluster, cluster.programs(), scale, onMeasured);
+        return new Target(cluster, cluster.programs(), scale, smoke, new Step(note -> {}, 0), onMeasured);
+    }
+
+    Target target(BenchCluster cluster, Step step) {
+        return new Target(cluster, cluster.programs(), scale, smoke, step, () -> {});
     }
 
     /** Tells the user how far it is. */

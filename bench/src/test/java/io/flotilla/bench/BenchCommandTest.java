@@ -25,13 +25,15 @@ class BenchCommandTest {
                 "--scale NaN | --scale NaN: must be 0.01 to 10",
                 "--heap 1x | --heap 1x: must be a number and m or g, such as 1g",
                 "--systems redpanda | --systems: there is no 'redpanda'; there are flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync, bare-durable",
-                "--workloads produce_1k,sleep | --workloads: there is no 'sleep'; there are standard, all, produce_1k, produce_100b",
+                "--workloads produce_1k,sleep | --workloads: there is no 'sleep'; there are standard, all, steady_6k, latency_fractions",
                 "--profile sleep | --profile: there is no 'sleep'",
                 "--profile-event mutex | --profile-event: there is no 'mutex'; there are cpu, alloc, wall",
                 "--data /does/not/exist | --data /does/not/exist: must be a directory that exists",
-                "--data /proc | 0 GB are free in /proc, and brokers may need 29; choose another --data",
+                "--data /proc | 0 GB are free in /proc, and brokers may need 41; choose another --data",
                 "--systems flotilla-other | --systems flotilla-other goes together with --other or --other-options",
-                "--other . | --systems flotilla-other goes together with --other or --other-options",
+                "--from pom.xml | --from pom.xml: must be the raw figures of a comparison",
+                "--other . | --other .: must be a directory with a bin/flotilla",
+                "--workloads failover --other . | --systems flotilla-other goes together with --other or --other-options",
                 "--systems flotilla-other --other src | --other src: must be a directory with a bin/flotilla",
                 "--broker-cpus 0 | --broker-cpus and --load-cpus go together",
                 "--broker-cpus 0 --load-cpus one | each takes CPU numbers such as 0 or 0-3,6",
@@ -83,40 +85,32 @@ class BenchCommandTest {
 
     @Test
     void theStandardPlanRunsReferencesOnlyWhereTheReportNeedsThem() {
-        Plan plan = Plan.standardWith(List.of(SystemUnderTest.KAFKA_FSYNC, SystemUnderTest.BARE_DURABLE));
+        Plan plan = Plan.standardWith(List.of(SystemUnderTest.BARE_DURABLE, SystemUnderTest.FLOTILLA_OTHER));
 
-        assertThat(plan.workloads(SystemUnderTest.KAFKA_FSYNC, 1)).containsExactly(Workload.LATENCY_CURVE);
-        assertThat(plan.workloads(SystemUnderTest.KAFKA_FSYNC, 2)).isEmpty();
-        assertThat(plan.workloads(SystemUnderTest.BARE_DURABLE, 2))
+        assertThat(workloads(plan, SystemUnderTest.FLOTILLA)).isEqualTo(plan.workloads());
+        assertThat(workloads(plan, SystemUnderTest.FLOTILLA_OTHER)).containsExactly(Workload.PARTITIONS_10K);
+        assertThat(workloads(plan, SystemUnderTest.BARE_DURABLE))
                 .containsExactly(Workload.PRODUCE_1K, Workload.SPREAD_300);
-        assertThat(plan.workloads(SystemUnderTest.KAFKA, 1))
-                .contains(Workload.TLS_1K)
-                .doesNotContain(Workload.PARTITIONS_50K);
+        assertThat(workloads(plan, SystemUnderTest.KAFKA))
+                .contains(Workload.PARTITIONS_10K, Workload.TOPICS_3K)
+                .doesNotContain(Workload.PARTITIONS_100K);
+    }
+
+    private static List<Workload> workloads(Plan plan, SystemUnderTest system) {
+        return plan.workloads().stream()
+                .filter(workload -> plan.runs(workload, system))
+                .toList();
     }
 
     @Test
-    void namedWorkloadsRunInEveryRoundOnTheClustersTheyNeed() {
+    void namedWorkloadsRunOnTheClustersTheyNeed() {
         Plan plan = Plan.of(List.of(Workload.QUOTA, Workload.FAILOVER, Workload.TLS_1K, Workload.PARTITIONS_10K));
 
-        assertThat(ComparisonRun.byCluster(plan.workloads(SystemUnderTest.KAFKA, 2)))
+        assertThat(ComparisonRun.byCluster(workloads(plan, SystemUnderTest.KAFKA)))
                 .containsExactly(
                         List.of(Workload.QUOTA, Workload.FAILOVER),
                         List.of(Workload.TLS_1K),
                         List.of(Workload.PARTITIONS_10K));
-    }
-
-    @Test
-    void workloadsShareATableIfTheSameSystemsRunThem() {
-        List<SystemUnderTest> systems =
-                List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.KAFKA, SystemUnderTest.BARE_DURABLE);
-
-        Map<List<SystemUnderTest>, List<Workload>> tables =
-                ComparisonRun.bySystems(Plan.standardWith(List.of(SystemUnderTest.BARE_DURABLE)), systems);
-
-        assertThat(tables.keySet()).containsExactly(systems, systems.subList(0, 2), systems.subList(0, 1));
-        assertThat(tables.get(systems)).containsExactly(Workload.PRODUCE_1K, Workload.SPREAD_300);
-        assertThat(tables.get(systems.subList(0, 1)))
-                .containsExactly(Workload.EVENT_LOOPS, Workload.PARTITIONS_10K, Workload.PARTITIONS_50K);
     }
 
     @Test

@@ -29,8 +29,8 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 public final class BenchCluster implements AutoCloseable {
     private static final int BROKERS = 3;
     private static final String READY_TOPIC = "bench-ready";
-    private static final int READY_SECONDS = 120;
-    private static final int STOP_SECONDS = 60;
+    private static final int READY_SECONDS = 300;
+    private static final int STOP_SECONDS = 90;
     private static final int CALL_SECONDS = 120;
     private static final int POLL_MS = 100;
     private static final int ACLS_PER_REQUEST = 1_000;
@@ -172,6 +172,9 @@ public final class BenchCluster implements AutoCloseable {
                 "100",
                 "retry.backoff.max.ms",
                 "100",
+                // A retried creation would find its own topic.
+                "request.timeout.ms",
+                Integer.toString(CALL_SECONDS * 1_000),
                 "default.api.timeout.ms",
                 Integer.toString(CALL_SECONDS * 1_000)));
         admin = Admin.create(settings);
@@ -264,6 +267,14 @@ public final class BenchCluster implements AutoCloseable {
         result("creating topic " + name, admin.createTopics(List.of(topic)).all());
     }
 
+    public void deleteTopic(String name) {
+        result("deleting topic " + name, admin.deleteTopics(List.of(name)).all());
+    }
+
+    public boolean allBrokersRun() {
+        return !brokers.isEmpty() && brokers.stream().allMatch(Process::isAlive);
+    }
+
     public Leaders leaders() {
         return new Leaders(admin);
     }
@@ -319,16 +330,20 @@ public final class BenchCluster implements AutoCloseable {
         return BROKERS;
     }
 
-    /** Stops all brokers cleanly. */
-    public void stopBrokers() {
-        admin.close();
+    /**
+     * Stops all brokers cleanly, and returns how many it had to kill instead. Kafka's last broker may wait minutes for controllers that
+     * have stopped.
+     */
+    public int stopBrokers() {
+        admin.close(Duration.ofSeconds(5));
         brokers.forEach(Process::destroy);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
+        int killed = 0;
         try {
             for (Process broker : brokers) {
                 if (!broker.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                    throw new CommandException(
-                            "a broker of " + system.option() + " does not stop within " + STOP_SECONDS + " s");
+                    broker.destroyForcibly().waitFor();
+                    killed++;
                 }
                 processes.forget(broker);
             }
@@ -336,6 +351,7 @@ public final class BenchCluster implements AutoCloseable {
             throw interrupted();
         }
         brokers.clear();
+        return killed;
     }
 
     /** CPU seconds that all brokers together have taken so far. */

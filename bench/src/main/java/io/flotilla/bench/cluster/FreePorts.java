@@ -10,8 +10,8 @@ import java.util.Random;
 
 /** Ports of 127.0.0.1 that nobody listens on, below those that systems give to outgoing connections. */
 public final class FreePorts {
-    private static final int FIRST = 20_000;
-    private static final int LAST = 31_999;
+    private static final int FIRST = Integer.getInteger("flotilla.bench.first.port", 20_000);
+    private static final int LAST = Integer.getInteger("flotilla.bench.last.port", 31_999);
 
     private FreePorts() {}
 

@@ -3,6 +3,7 @@ package io.flotilla.bench.cluster;
 import io.flotilla.cli.options.CommandException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /**
  * Where the programs are that a benchmark starts.
@@ -47,6 +48,15 @@ public record Installation(Path home, Path java, Path other, String otherOptions
     /** Apache Kafka's server and tools with all they need, and nothing else. */
     public Path kafkaLibraries() {
         return home.resolve("bench").resolve("target").resolve("kafka");
+    }
+
+    /** The version of the Kafka that is measured, from the name of its server's jar. */
+    public String kafkaVersion() {
+        return Arrays.stream(kafkaLibraries().toFile().list())
+                .filter(name -> name.startsWith("kafka_") && name.endsWith(".jar"))
+                .map(name -> name.substring(name.indexOf('-') + 1, name.length() - ".jar".length()))
+                .findFirst()
+                .orElse("");
     }
 
     public Path docs() {

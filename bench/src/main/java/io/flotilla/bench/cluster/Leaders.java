@@ -45,11 +45,16 @@ public final class Leaders {
 
     /** Waits until every partition's leader answers with its offsets. Kafka names a leader before that broker has created the log. */
     public void awaitServing(String topic, int partitions) {
-        Map<TopicPartition, OffsetSpec> all = IntStream.range(0, partitions)
-                .boxed()
-                .collect(Collectors.toMap(index -> new TopicPartition(topic, index), index -> OffsetSpec.latest()));
+        awaitServing(List.of(topic), partitions);
+    }
+
+    /** The same for several topics with so many partitions each, in one request per broker. */
+    public void awaitServing(List<String> topics, int partitions) {
+        Map<TopicPartition, OffsetSpec> all = topics.stream()
+                .flatMap(topic -> IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(topic, index)))
+                .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
         poll(
-                topic + " has partitions that do not serve",
+                "some partitions of " + topics.get(0) + (topics.size() > 1 ? " or later topics" : "") + " do not serve",
                 () -> admin.listOffsets(all).all().thenApply(offsets -> true));
     }
 

@@ -158,7 +158,7 @@ public final class Programs {
         return file;
     }
 
-    private String run(String name, List<String> command, int timeoutSeconds, Object... arguments) throws IOException {
+    String run(String name, List<String> command, int timeoutSeconds, Object... arguments) throws IOException {
         for (Object argument : arguments) {
             command.add(argument.toString());
         }

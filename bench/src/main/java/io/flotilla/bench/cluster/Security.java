@@ -60,6 +60,17 @@ public final class Security {
         return directory.resolve("load.properties");
     }
 
+    /** The same user's properties for librdkafka. */
+    String kcatProperties() {
+        return !secure ? "security.protocol=PLAINTEXT\n" : """
+                security.protocol=SASL_SSL
+                ssl.ca.location=%s
+                sasl.mechanism=PLAIN
+                sasl.username=load
+                sasl.password=%s
+                """.formatted(directory.resolve("ca.pem"), password);
+    }
+
     private String clientProperties(String user) {
         return !secure ? "" : """
                 security.protocol=SASL_SSL

@@ -17,7 +17,7 @@ final class Failover {
     static Map<String, Double> measure(Target target) throws IOException {
         String topic = "bench-failover";
         target.cluster().createTopic(topic, FailoverLoad.PARTITIONS);
-        int seconds = target.seconds(SECONDS, LEAST_SECONDS);
+        int seconds = target.count(target.seconds(SECONDS, LEAST_SECONDS), 4);
         List<Long> pids = target.cluster().pids();
         target.onMeasured().begin();
         long victim = pids.get(pids.size() - 1);

@@ -8,11 +8,20 @@ import java.io.IOException;
 import java.util.Map;
 
 /** How long things take under a load that leaves room. */
-final class Latency {
+public final class Latency {
+    /** The shortest measurement whose p99 is published without a mark. */
+    public static final int P99_SECONDS = 60;
+
+    /** The figure with the offered rate. */
+    public static final String RATE = "records_s";
+
+    private static final int STEADY_RECORDS_PER_SECOND = 6_000;
+    private static final int SMOKE_RECORDS_PER_SECOND = 200;
+    private static final int MAX_STEADY_WARM_UP_SECONDS = 150;
     private static final int RECORDS_PER_SECOND = 4_000;
     private static final int RECORD_BYTES = 1024;
     private static final int TIMEOUT_SECONDS = 900;
-    private static final int MAX_WARM_UP_SECONDS = 30;
+    private static final int MAX_WARM_UP_SECONDS = 60;
     private static final int MAX_SERVICES_WARM_UP_SECONDS = 60;
     private static final int WARM_UP_SECONDS = 10;
     private static final int SECONDS = 30;
@@ -26,19 +35,37 @@ final class Latency {
     }
 
     static Map<String, Double> spread(Target target) throws IOException {
-        return warm(target, "bench-spread", 300, 5);
+        Map<String, Double> figures = warm(target, "bench-spread", target.count(300, 12), 5);
+        target.step().save(figures);
+        target.discard("bench-spread");
+        return figures;
+    }
+
+    /** It is the first workload on a cluster, so it has the longest warm-up. */
+    static Map<String, Double> steady(Target target) throws IOException {
+        target.cluster().createTopic("bench-steady", 6);
+        return warm(
+                target,
+                "bench-steady",
+                5,
+                target.count(STEADY_RECORDS_PER_SECOND, SMOKE_RECORDS_PER_SECOND),
+                target.seconds(P99_SECONDS, 2),
+                target.seconds(MAX_STEADY_WARM_UP_SECONDS, 1));
     }
 
     private static Map<String, Double> warm(Target target, String topic, int partitions, int lingerMs)
             throws IOException {
         target.cluster().createTopic(topic, partitions);
-        int seconds = (int) target.scaled(SECONDS, 2);
-        return warm(target, topic, lingerMs, RECORDS_PER_SECOND, seconds, target.seconds(MAX_WARM_UP_SECONDS, 1));
+        int seconds = target.seconds(P99_SECONDS, 2);
+        int rate = target.count(RECORDS_PER_SECOND, SMOKE_RECORDS_PER_SECOND);
+        return warm(target, topic, lingerMs, rate, seconds, target.seconds(MAX_WARM_UP_SECONDS, 1));
     }
 
     /** Runs a {@link SteadyLoad}. */
     static Map<String, Double> warm(
             Target target, String topic, int lingerMs, int rate, int seconds, int maxWarmUpSeconds) throws IOException {
+        target.step()
+                .progress("warming up for at most %d s, then measuring for %d s".formatted(maxWarmUpSeconds, seconds));
         target.onMeasured().begin();
         return target.run(
                 SteadyLoad.class, TIMEOUT_SECONDS, target.jvms(), topic, lingerMs, rate, seconds, maxWarmUpSeconds);
@@ -53,7 +80,7 @@ final class Latency {
                 ServicesLoad.class,
                 TIMEOUT_SECONDS,
                 target.jvms(),
-                target.scaled(SECONDS, 2),
+                target.seconds(P99_SECONDS, 2),
                 target.seconds(MAX_SERVICES_WARM_UP_SECONDS, 1));
     }
 

@@ -1,5 +1,7 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.bench.load.clients.Jvms;
+
 /**
  * One figure of a workload.
  *
@@ -9,6 +11,7 @@ package io.flotilla.bench.load;
  * @param targetVsKafka the goal of Flotilla's figure divided by that of Kafka's default; NaN for none
  * @param targetVsFsync the same against Kafka that syncs each message
  * @param targetVsFloor the same against {@code bare-durable}
+ * @param targetVsOther the same against {@code flotilla-other}
  * @param target the goal of Flotilla's figure itself, in its unit; NaN for none
  */
 public record Metric(
@@ -18,24 +21,32 @@ public record Metric(
         double targetVsKafka,
         double targetVsFsync,
         double targetVsFloor,
+        double targetVsOther,
         double target) {
     /** The unit of figures that count records. */
     public static final String RECORDS = "records";
 
+    static final Metric COMPILING = less(Jvms.COMPILING, "% of a core");
+
     public Metric(String key, String unit, boolean moreIsBetter, double targetVsKafka, double targetVsFsync) {
-        this(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, Double.NaN, Double.NaN);
+        this(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, Double.NaN, Double.NaN, Double.NaN);
+    }
+
+    Metric withTargetVsOther(double ratio) {
+        return new Metric(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, targetVsFloor, ratio, target);
     }
 
     Metric withTarget(double goal) {
-        return new Metric(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, targetVsFloor, goal);
+        return new Metric(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, targetVsFloor, targetVsOther, goal);
     }
 
     Metric withTargetVsFloor(double ratio) {
-        return new Metric(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, ratio, target);
+        return new Metric(key, unit, moreIsBetter, targetVsKafka, targetVsFsync, ratio, targetVsOther, target);
     }
 
     public Metric withKey(String other) {
-        return new Metric(other, unit, moreIsBetter, targetVsKafka, targetVsFsync, targetVsFloor, target);
+        return new Metric(
+                other, unit, moreIsBetter, targetVsKafka, targetVsFsync, targetVsFloor, targetVsOther, target);
     }
 
     static Metric more(String key, String unit) {

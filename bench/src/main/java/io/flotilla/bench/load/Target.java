@@ -14,9 +14,13 @@ import java.util.stream.Stream;
  * What a workload is put on, and how much of it.
  *
  * @param scale multiplies how many records are sent; 1 is the full size
+ * @param smoke whether only the plumbing is checked, with tiny sizes and no settling
  * @param onMeasured called by each workload when what warms up is over and what is measured begins
  */
-public record Target(BenchCluster cluster, Programs programs, double scale, Begin onMeasured) {
+public record Target(
+        BenchCluster cluster, Programs programs, double scale, boolean smoke, Step step, Begin onMeasured) {
+    private static final int DELETION_SECONDS = 5;
+
     /** Begins something besides the measurement. */
     @FunctionalInterface
     public interface Begin {
@@ -51,7 +55,25 @@ public record Target(BenchCluster cluster, Programs programs, double scale, Begi
 
     /** The same target, for a part of a workload that profiles leave out. */
     Target unprofiled() {
-        return new Target(cluster, programs, scale, () -> {});
+        return new Target(cluster, programs, scale, smoke, step, () -> {});
+    }
+
+    /** A count that does not follow the scale. */
+    int count(int full, int inSmokeRun) {
+        return smoke ? inSmokeRun : full;
+    }
+
+    /** See {@link Jvms#settled}. */
+    Map<String, Double> settled(int attempts, Jvms.Window<IOException> window) throws IOException {
+        return new Jvms(cluster.pids()).settled(count(attempts, 1), window);
+    }
+
+    /** Deletes a topic, so that later workloads pay for neither its partitions nor its disk space. */
+    void discard(String topic) {
+        if (!cluster.system().isStandIn()) {
+            cluster.deleteTopic(topic);
+            Idle.sleep(count(DELETION_SECONDS, 0));
+        }
     }
 
     /** So many records at scale 1; at least some. */

@@ -1,5 +1,6 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.bench.cluster.ControlFile;
 import io.flotilla.bench.load.clients.Payloads;
 import io.flotilla.bench.load.clients.PerfTools.Consumed;
 import io.flotilla.bench.load.clients.PerfTools.Produced;
@@ -12,14 +13,16 @@ import java.util.Map;
 /** How much goes through, and what a gigabyte costs. */
 final class Throughput {
     static final String TOPIC_1K = "bench-1k";
+
+    /** The raw figures also have {@code p99_ms}, which covers too short a time for a table. */
     static final List<Metric> METRICS = List.of(
             Metric.more("mb_s", "MB/s"),
             Metric.more("first_run_mb_s", "MB/s"),
-            Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.3),
+            Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.5),
             Metric.less("client_cpu_s_per_gb", "s/GB"),
-            Metric.less("p99_ms", "ms"),
             Metric.less("disk_bytes_per_byte", "per replica"),
-            Metric.less("wakeups_per_mb", "all brokers"));
+            Metric.less("wakeups_per_mb", "all brokers"),
+            Metric.COMPILING);
 
     /** The raw figures have all of {@link #METRICS}. */
     static final List<Metric> BRIEF_METRICS = List.of(Metric.more("mb_s", "MB/s"), Metric.less("cpu_s_per_gb", "s/GB"));
@@ -36,10 +39,14 @@ final class Throughput {
             Metric.more("consume_mb_s", "MB/s"),
             Metric.less("consume_cpu_s_per_gb", "s/GB"));
 
+    private static final String FRESH_TOPIC = "bench-fresh";
     private static final int PARTITIONS = 6;
     private static final int RECORD_BYTES = 1024;
     private static final long RECORDS = 1_200_000;
     private static final long LEAST_RECORDS = 10_000;
+    private static final int PRODUCE_ATTEMPTS = 4;
+    private static final int WARM_UP_READS = 10;
+    private static final int CONTROL_MB = 64;
     private static final double BYTES_PER_GB = 1e9;
     private static final double BYTES_PER_MB = 1 << 20;
 
@@ -52,18 +59,18 @@ final class Throughput {
     static Map<String, Double> produce(Target target, String topic, int recordBytes, long fullRecords)
             throws IOException {
         long records = target.scaled(fullRecords, LEAST_RECORDS);
-        return twice(target, topic, (double) records * recordBytes, () -> target.tools()
+        return untilSettled(target, topic, (double) records * recordBytes, () -> target.tools()
                 .produce(topic, records, asFastAsItGoes(recordBytes)));
     }
 
     static Map<String, Double> produceCompressed(Target target, String codec) throws IOException {
         String topic = "bench-" + codec;
         long records = target.scaled(RECORDS, LEAST_RECORDS);
-        return twice(target, topic, (double) records * Payloads.BYTES, () -> target.tools()
+        return untilSettled(target, topic, (double) records * Payloads.BYTES, () -> target.tools()
                 .produceCompressed(topic, records, asFastAsItGoes(Payloads.BYTES), codec));
     }
 
-    /** Produces as many records as {@link #consume} reads, in two runs, and reads them. */
+    /** Produces half as many records in each run as {@link #consume} then reads. */
     static Map<String, Double> produceAndConsume(Target target) throws IOException {
         Map<String, Double> figures = produce(target, TOPIC_1K, RECORD_BYTES, RECORDS / 2);
         consume(target.unprofiled()).forEach((key, value) -> figures.put("consume_" + key, value));
@@ -75,43 +82,63 @@ final class Throughput {
     }
 
     /** @param bytes of the records of one run */
-    private static Map<String, Double> twice(Target target, String topic, double bytes, ProducerRun producer)
+    private static Map<String, Double> untilSettled(Target target, String topic, double bytes, ProducerRun producer)
             throws IOException {
         target.cluster().createTopic(topic, PARTITIONS);
+        target.step().progress("first run");
         Produced first = producer.run();
         target.onMeasured().begin();
+        Map<String, Double> figures = target.settled(PRODUCE_ATTEMPTS, () -> measure(target, bytes, producer));
+        figures.put("first_run_mb_s", first.mbPerSecond());
+        return figures;
+    }
+
+    private static Map<String, Double> measure(Target target, double bytes, ProducerRun producer) throws IOException {
+        target.step().progress("measuring");
         double cpuBefore = target.cluster().cpuSeconds();
         double clientBefore = target.programs().cpuSeconds();
         long writtenBefore = target.cluster().writtenBytes();
         long wakeUpsBefore = target.cluster().wakeUps();
-        Produced second = producer.run();
+        Produced produced = producer.run();
         double cpu = target.cluster().cpuSeconds() - cpuBefore;
         double client = target.programs().cpuSeconds() - clientBefore;
         double written = target.cluster().writtenBytes() - writtenBefore;
         double wakeUps = target.cluster().wakeUps() - wakeUpsBefore;
         Map<String, Double> figures = new LinkedHashMap<>();
-        figures.put("mb_s", second.mbPerSecond());
-        figures.put("first_run_mb_s", first.mbPerSecond());
+        figures.put("mb_s", produced.mbPerSecond());
         figures.put("cpu_s_per_gb", cpu * BYTES_PER_GB / bytes);
         figures.put("client_cpu_s_per_gb", client * BYTES_PER_GB / bytes);
-        figures.put("p99_ms", (double) second.p99Ms());
+        figures.put("p99_ms", (double) produced.p99Ms());
         figures.put("disk_bytes_per_byte", written / bytes / target.cluster().size());
         figures.put("wakeups_per_mb", wakeUps * BYTES_PER_MB / bytes);
         return figures;
     }
 
-    /** Reads what produce_1k has left, or fills the topic itself when that did not run. */
+    /** Warms up on produce_1k's topic, then reads fresh records once, and a control file that is as old as the first of them. */
     static Map<String, Double> consume(Target target) throws IOException {
         long records = target.scaled(RECORDS, LEAST_RECORDS);
         if (!target.cluster().hasTopic(TOPIC_1K)) {
             target.cluster().createTopic(TOPIC_1K, PARTITIONS);
-            target.tools().produce(TOPIC_1K, records, asFastAsItGoes(RECORD_BYTES));
+            target.tools().produce(TOPIC_1K, records / 2, asFastAsItGoes(RECORD_BYTES));
         }
-        target.tools().consume(TOPIC_1K, records / 3);
-        target.onMeasured().begin();
+        target.step().progress("warming up");
+        target.settled(WARM_UP_READS, () -> read(target, TOPIC_1K, records / 2));
+        target.step().progress("producing fresh records, then reading them");
+        target.cluster().createTopic(FRESH_TOPIC, PARTITIONS);
+        try (ControlFile control = ControlFile.write(target.programs().directory(), target.count(CONTROL_MB, 1))) {
+            target.tools().produce(FRESH_TOPIC, records, asFastAsItGoes(RECORD_BYTES));
+            double evicted = control.readFromDiskPct();
+            target.onMeasured().begin();
+            Map<String, Double> figures = target.settled(1, () -> read(target, FRESH_TOPIC, records));
+            figures.put("control_from_disk_pct", evicted);
+            return figures;
+        }
+    }
+
+    private static Map<String, Double> read(Target target, String topic, long records) throws IOException {
         double cpuBefore = target.cluster().cpuSeconds();
         long readBefore = target.cluster().readBytes();
-        Consumed consumed = target.tools().consume(TOPIC_1K, records);
+        Consumed consumed = target.tools().consume(topic, records);
         double cpu = target.cluster().cpuSeconds() - cpuBefore;
         double read = target.cluster().readBytes() - readBefore;
         double bytes = consumed.mb() * BYTES_PER_MB;

@@ -2,6 +2,7 @@ package io.flotilla.bench.load;
 
 import io.flotilla.bench.cluster.SystemUnderTest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -15,10 +16,23 @@ import java.util.stream.Collectors;
  * 10^9 bytes of records.
  */
 public enum Workload {
+    STEADY_6K(
+            "steady_6k",
+            "6,000 records/s of 1 KB, default settings, 6 partitions",
+            List.of(
+                    Metric.less("p50_ms", "ms"),
+                    Metric.less("p99_ms", "ms", 0.25, Double.NaN),
+                    Metric.less("cpu_s_per_gb", "s/GB", 0.35, Double.NaN),
+                    Metric.COMPILING),
+            Latency::steady),
+    LATENCY_FRACTIONS(
+            "latency_fractions",
+            "the same at a quarter, half and all of the highest rate that Kafka sustains from that producer",
+            FractionsLoad.METRICS,
+            FractionsLoad::measure),
     PRODUCE_1K(
             "produce_1k",
-            "records of 1 KB as fast as it goes, linger.ms=5, batch.size=65536, 6 partitions, twice; the first run is of JVMs"
-                    + " that have just started",
+            "records of 1 KB as fast as it goes, linger.ms=5, batch.size=65536, 6 partitions, repeated until the JVMs are settled",
             Throughput.METRICS,
             target -> Throughput.produce(target, Throughput.TOPIC_1K, 1024, 1_200_000)),
     PRODUCE_100B(
@@ -47,12 +61,14 @@ public enum Workload {
             Latency::produce),
     CONSUME_1K(
             "consume_1k",
-            "one consumer reads produce_1k's topic from its start",
+            "one consumer reads fresh records of 1 KB",
             List.of(
                     Metric.more("mb_s", "MB/s", 1.1, Double.NaN),
                     Metric.more("fetch_mb_s", "MB/s"),
                     Metric.less("cpu_s_per_gb", "s/GB", 0.7, Double.NaN),
-                    Metric.less("from_disk_pct", "% of the bytes")),
+                    Metric.less("from_disk_pct", "% of the bytes"),
+                    Metric.less("control_from_disk_pct", "% of a plain file"),
+                    Metric.COMPILING),
             Throughput::consume),
     LATENCY_CURVE(
             "latency_curve",
@@ -74,8 +90,14 @@ public enum Workload {
             List.of(
                     Metric.less("p50_ms", "ms"),
                     Metric.less("p99_ms", "ms"),
-                    Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.8)),
+                    Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.8),
+                    Metric.COMPILING),
             Latency::spread),
+    HIGHEST_RATE(
+            "highest_rate",
+            "kcat sends records of 1 KB as fast as it goes, without idempotence, after 2 GB of warm-up",
+            HighestRate.METRICS,
+            HighestRate::measure),
     SERVICES_50(
             "services_50",
             "50 producers send 2,000 records/s of 1 KB to 50 consumers in 5 groups; from when a record is due until a consumer has it",
@@ -152,11 +174,31 @@ public enum Workload {
             "10,000 partitions created, then all brokers restarted",
             ManyPartitions.RESTART_METRICS,
             target -> ManyPartitions.restart(target, 10_000)),
+    TOPICS_3K(
+            "topics_3k",
+            "3,000 topics of one partition, one request at a time",
+            ManyTopics.METRICS,
+            target -> ManyTopics.create(target, 3_000, Integer.MAX_VALUE)),
+    TOPICS_SERIES(
+            "topics_series",
+            "the same up to 30,000 topics or for two minutes",
+            ManyTopics.SERIES_METRICS,
+            target -> ManyTopics.create(target, 30_000, 120)),
+    TOPICS_30K(
+            "topics_30k",
+            "the same up to 30,000 topics",
+            ManyTopics.SERIES_METRICS,
+            target -> ManyTopics.create(target, 30_000, Integer.MAX_VALUE)),
     PARTITIONS_50K(
             "partitions_50k",
             "50,000 partitions created and left alone, then kill -9 of a broker",
             ManyPartitions.FAILOVER_METRICS,
-            target -> ManyPartitions.failover(target, 50_000));
+            target -> ManyPartitions.failover(target, 50_000)),
+    PARTITIONS_100K(
+            "partitions_100k",
+            "100,000 partitions on 2 GB of heap left alone, then failover's load and kill",
+            ManyPartitions.IN_USE_METRICS,
+            target -> ManyPartitions.failoverInUse(target, 100_000));
 
     /** The cluster that a workload runs on. */
     public enum Cluster {
@@ -165,7 +207,9 @@ public enum Workload {
         /** Its own, with TLS, passwords and ACLs. */
         SECURED,
         /** Its own, which gets no records. */
-        EMPTY
+        EMPTY,
+        /** The same with 2 GB of heap. */
+        LARGE
     }
 
     private static final Set<Workload> PRODUCING = EnumSet.of(PRODUCE_1K, PRODUCE_100B, LATENCY_1K, SPREAD_300);
@@ -203,7 +247,8 @@ public enum Workload {
     public Cluster cluster() {
         return switch (this) {
             case TLS_1K -> Cluster.SECURED;
-            case PARTITIONS_10K, PARTITIONS_50K -> Cluster.EMPTY;
+            case PARTITIONS_10K, TOPICS_3K, TOPICS_SERIES, TOPICS_30K, PARTITIONS_50K -> Cluster.EMPTY;
+            case PARTITIONS_100K -> Cluster.LARGE;
             default -> Cluster.SHARED;
         };
     }
@@ -219,13 +264,39 @@ public enum Workload {
     /** How many GB brokers may keep of it together; most do not keep one. A fast machine sends more in the same time. */
     public double mostGb(double scale) {
         return switch (this) {
-            case PRODUCE_1K -> 7 * scale;
-            case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, SHARE_8 -> 3 * scale;
+            case STEADY_6K -> 5 * Math.min(1, 2 * scale);
+            case LATENCY_FRACTIONS -> 30 * Math.min(1, 2 * scale);
+            case HIGHEST_RATE -> 24 * Math.min(1, 2 * scale);
+            case PRODUCE_1K -> 18 * scale;
+            case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K -> 6 * scale;
+            case SHARE_8 -> 3 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
             case LATENCY_CURVE -> 15 * Math.min(1, 2 * scale);
             case TRANSACTIONS_16 -> 4 * Math.min(1, 2 * scale);
             default -> 0;
         };
+    }
+
+    /** Whether it deletes its records at its end. */
+    public boolean discardsRecords() {
+        return this == LATENCY_FRACTIONS || this == HIGHEST_RATE || this == SPREAD_300;
+    }
+
+    /** Whether it leaves its cluster's last broker dead. */
+    public boolean killsBroker() {
+        return this == FAILOVER || this == PARTITIONS_50K || this == PARTITIONS_100K;
+    }
+
+    /** When a comparison gives it up: about three times what it takes on two cores. */
+    public Duration bound(double scale) {
+        int minutes =
+                switch (this) {
+                    case IDLE_1000, FAILOVER, CONSUME_1K, SPREAD_300, TOPICS_SERIES -> 6;
+                    case LATENCY_FRACTIONS, PARTITIONS_50K, PARTITIONS_100K -> 20;
+                    case TOPICS_30K -> 60;
+                    default -> 10;
+                };
+        return Duration.ofMinutes(Math.round(minutes * Math.max(1, 2 * scale)));
     }
 
     /** Runs it to its end and returns the figures by their metrics' keys. Failover leaves the cluster with one broker less. */

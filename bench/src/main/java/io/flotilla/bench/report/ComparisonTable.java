@@ -54,7 +54,8 @@ public final class ComparisonTable {
         List<String> row = new ArrayList<>(List.of(workload, metric.key(), metric.unit()));
         for (SystemUnderTest system : systems) {
             List<Double> figures = comparison.figures(system.option(), workload, metric.key());
-            row.add(figures.isEmpty() ? "-" : figure(system, Spread.of(figures), metric));
+            String caveat = Caveats.of(comparison, system, workload, metric.key());
+            row.add(figures.isEmpty() ? "-" : figure(system, Spread.of(figures), metric) + caveat);
         }
         for (SystemUnderTest flotilla : flotillas) {
             for (SystemUnderTest rival : rivals) {
@@ -78,8 +79,11 @@ public final class ComparisonTable {
         if (rival == SystemUnderTest.KAFKA) {
             return metric.targetVsKafka();
         }
-        if (flotilla != SystemUnderTest.FLOTILLA || rival == SystemUnderTest.FLOTILLA_OTHER) {
+        if (flotilla != SystemUnderTest.FLOTILLA) {
             return Double.NaN;
+        }
+        if (rival == SystemUnderTest.FLOTILLA_OTHER) {
+            return metric.targetVsOther();
         }
         return rival.isStandIn() ? metric.targetVsFloor() : metric.targetVsFsync();
     }

@@ -23,6 +23,13 @@ public final class DocPage {
         Files.writeString(file, with(page, name, content));
     }
 
+    /** Replaces a part only in a file that has it. */
+    static void replace(Path file, String name, String content) throws IOException {
+        if (Files.exists(file) && Files.readString(file).contains("<!-- begin " + name + " -->")) {
+            put(file, name, content);
+        }
+    }
+
     /** Lines for a part of which not everything could be measured. */
     public static String failures(Map<String, String> whyByWhat) {
         return whyByWhat.entrySet().stream()

@@ -1,6 +1,8 @@
 package io.flotilla.bench.report;
 
 import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.FractionsLoad;
+import io.flotilla.bench.load.Latency;
 import io.flotilla.bench.load.LatencyCurve;
 import io.flotilla.bench.load.Metric;
 import io.flotilla.bench.load.Workload;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,6 +51,12 @@ public final class LatencyReport {
         return charts.svg();
     }
 
+    /** Whether {@link #table} has rows: only {@code latency_curve} has a table of its own. */
+    public boolean hasTable() {
+        return systems.stream()
+                .anyMatch(system -> !figures(comparison, system, "warm_up_s").isEmpty());
+    }
+
     /** The highest rate of each system, and the quantiles at a quarter, half and all of the highest rate of Kafka or else the first system. */
     public Rows table() {
         List<Metric> metrics = new ArrayList<>(Workload.LATENCY_CURVE.metrics());
@@ -70,6 +79,17 @@ public final class LatencyReport {
                 curve.put((double) rate, Spread.of(rounds).median());
             }
         }
+        return curve.isEmpty() ? fixedRates(comparison, system, figure) : curve;
+    }
+
+    private static SortedMap<Double, Double> fixedRates(Comparison comparison, SystemUnderTest system, String figure) {
+        SortedMap<Double, Double> curve = new TreeMap<>();
+        BiConsumer<Workload, String> add = (workload, suffix) -> comparison
+                .median(system, workload, Latency.RATE + suffix)
+                .ifPresent(rate ->
+                        comparison.median(system, workload, figure + suffix).ifPresent(ms -> curve.put(rate, ms)));
+        add.accept(Workload.STEADY_6K, "");
+        FractionsLoad.SUFFIXES.forEach(suffix -> add.accept(Workload.LATENCY_FRACTIONS, suffix));
         return curve;
     }
 

@@ -50,6 +50,13 @@ public record Machine(
         return commit.isEmpty() ? "unknown" : commit + (changes.isEmpty() ? "" : " with changes");
     }
 
+    /** Names the build in a directory: a checkout by its commit, a distribution by the directory. */
+    public static String buildIn(Path home) throws IOException {
+        return Files.exists(home.resolve(".git"))
+                ? "commit " + commitOf(home)
+                : "distribution " + home.toAbsolutePath().normalize().getFileName();
+    }
+
     /** What git says, or nothing where there is no git or no repository. */
     private static String git(Path home, String... arguments) throws IOException {
         String[] command = new String[arguments.length + 3];

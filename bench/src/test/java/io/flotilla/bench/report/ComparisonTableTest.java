@@ -15,7 +15,7 @@ class ComparisonTableTest {
     private static final Metric LESS = new Metric("p99_ms", "ms", false, 0.5, 0.25);
 
     private static Run run(int round, SystemUnderTest system, double mb, double cpu) {
-        Map<String, Double> figures = Map.of("mb_s", mb, "first_run_mb_s", mb / 2, "cpu_s_per_gb", cpu, "p99_ms", 7.0);
+        Map<String, Double> figures = Map.of("mb_s", mb, "cpu_s_per_gb", cpu, "compiling_pct", 1.0, "measured_s", 20.0);
         return new Run(round, system.option(), Map.of("produce_1k", figures), Map.of());
     }
 
@@ -36,8 +36,7 @@ class ComparisonTableTest {
         assertThat(rows.rows())
                 .contains(
                         List.of("produce_1k", "mb_s", "MB/s", "85 (80 to 90)", "42 (40 to 44)", "2.02x"),
-                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "10", "20", "0.50x"),
-                        List.of("produce_1k", "p99_ms", "ms", "7", "7", "1.00x"));
+                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "10", "20", "0.50x"));
     }
 
     @Test
@@ -54,7 +53,7 @@ class ComparisonTableTest {
 
     @Test
     void theFloorAndAbsoluteTargetsGetVerdicts() {
-        Map<String, Double> many = Map.of("led_s", 7.0, "restart_s", 11.0);
+        Map<String, Double> many = Map.of("led_s", 7.0, "restart_s", 14.0);
         List<Run> runs = List.of(
                 run(1, SystemUnderTest.FLOTILLA, 90, 7),
                 run(1, SystemUnderTest.BARE_DURABLE, 90, 5),
@@ -67,9 +66,9 @@ class ComparisonTableTest {
 
         assertThat(rows.rows())
                 .contains(
-                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "7", "5", "1.40x (target <= 1.30x: missed)"),
-                        List.of("partitions_10k", "led_s", "s", "7 (target <= 8: met)", "-", "-"),
-                        List.of("partitions_10k", "restart_s", "s", "11 (target <= 10: missed)", "-", "-"));
+                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "7", "5", "1.40x (target <= 1.50x: met)"),
+                        List.of("partitions_10k", "led_s", "s", "7 (target <= 10.5: met)", "-", "-"),
+                        List.of("partitions_10k", "restart_s", "s", "14 (target <= 13: missed)", "-", "-"));
     }
 
     @Test
@@ -88,8 +87,20 @@ class ComparisonTableTest {
 
         assertThat(rows.rows())
                 .contains(
-                        List.of("latency_curve", "p99_ms@4000", "ms", "5", "50", "0.10x (target <= 0.33x: met)"),
-                        List.of("latency_curve", "p99_ms@16000", "ms", "20", "40", "0.50x (target <= 0.33x: missed)"));
+                        List.of(
+                                "latency_curve",
+                                "p99_ms@4000",
+                                "ms",
+                                "5 [unchecked]",
+                                "50 [unchecked]",
+                                "0.10x (target <= 0.33x: met)"),
+                        List.of(
+                                "latency_curve",
+                                "p99_ms@16000",
+                                "ms",
+                                "20 [unchecked]",
+                                "40 [unchecked]",
+                                "0.50x (target <= 0.33x: missed)"));
     }
 
     @Test

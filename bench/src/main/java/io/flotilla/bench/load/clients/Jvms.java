@@ -2,6 +2,7 @@ package io.flotilla.bench.load.clients;
 
 import io.flotilla.bench.cluster.ProcessFigures;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -11,8 +12,25 @@ import org.jspecify.annotations.NullMarked;
 /** The brokers' JVMs as a load sees them, from its own process. */
 @NullMarked
 public record Jvms(List<Long> brokers) {
-    /** The share of one core that all JIT compilers together may still use in settled JVMs. */
-    private static final double SETTLED = 0.05;
+    /** The figure with the CPU of all JIT compilers together during a measurement, in per cent of a core. */
+    public static final String COMPILING = "compiling_pct";
+
+    /** The figure with the length of a measurement. */
+    public static final String SECONDS = "measured_s";
+
+    /** The highest {@link #COMPILING} of settled JVMs. */
+    public static final double SETTLED_PCT = 5;
+
+    /** Lower, so that the measurement after a warm-up has a margin. */
+    private static final double WARM_PCT = SETTLED_PCT / 2;
+
+    /** More than one, because compilers work in bursts. */
+    private static final int WARM_REPETITIONS = 2;
+
+    /** One measurement; returns its figures. */
+    public interface Window<E extends Exception> {
+        Map<String, Double> measure() throws E;
+    }
 
     /** Reads what {@link #argument} wrote. */
     public static Jvms parse(String argument) {
@@ -36,13 +54,38 @@ public record Jvms(List<Long> brokers) {
     public Map<String, Double> warmUp(int maxSeconds, Callable<?> load) throws Exception {
         Stopwatch total = new Stopwatch();
         double compiling;
+        int warmInARow = 0;
         do {
             double before = compilerSeconds();
             Stopwatch repetition = new Stopwatch();
             load.call();
-            compiling = (compilerSeconds() - before) / repetition.seconds();
-        } while (compiling > SETTLED && total.seconds() < maxSeconds);
-        return Map.of("warm_up_s", total.seconds(), "compiling_pct", 100 * Math.max(0, compiling));
+            compiling = compilingPctSince(before, repetition);
+            warmInARow = compiling <= WARM_PCT ? warmInARow + 1 : 0;
+        } while (warmInARow < WARM_REPETITIONS && total.seconds() < maxSeconds);
+        return Map.of("warm_up_s", total.seconds(), COMPILING, compiling);
+    }
+
+    /**
+     * Repeats a measurement until the JVMs were settled during it, at most so many times.
+     *
+     * @return the figures of the last one, with {@link #COMPILING} and {@link #SECONDS}
+     */
+    public <E extends Exception> Map<String, Double> settled(int attempts, Window<E> window) throws E {
+        for (int attempt = 1; ; attempt++) {
+            double before = compilerSeconds();
+            Stopwatch stopwatch = new Stopwatch();
+            Map<String, Double> figures = new LinkedHashMap<>(window.measure());
+            double compiling = compilingPctSince(before, stopwatch);
+            if (compiling <= SETTLED_PCT || attempt >= attempts) {
+                figures.put(COMPILING, compiling);
+                figures.put(SECONDS, stopwatch.seconds());
+                return figures;
+            }
+        }
+    }
+
+    private double compilingPctSince(double compilerSecondsBefore, Stopwatch stopwatch) {
+        return 100 * Math.max(0, compilerSeconds() - compilerSecondsBefore) / stopwatch.seconds();
     }
 
     private double compilerSeconds() {

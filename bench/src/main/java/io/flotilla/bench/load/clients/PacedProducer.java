@@ -4,6 +4,7 @@ import io.flotilla.bench.cluster.ClientSettings;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +31,8 @@ public final class PacedProducer implements AutoCloseable {
         this.producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         this.topic = topic;
         this.value = new byte[recordBytes];
+        // Not zeros, which some disks do not store.
+        new Random(1).nextBytes(value);
     }
 
     /** How much was sent, and the time until all of it was acknowledged. */

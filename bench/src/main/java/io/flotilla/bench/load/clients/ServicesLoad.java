@@ -58,11 +58,14 @@ public final class ServicesLoad {
         load.connect(arguments[0]);
         Map<String, Double> figures = new LinkedHashMap<>(
                 jvms.warmUp(Integer.parseInt(arguments[3]), () -> load.exchange(WARM_UP_REPETITION_SECONDS)));
-        double cpuBefore = jvms.cpuSeconds();
-        long[] nanos = load.exchange(Integer.parseInt(arguments[2]));
-        figures.put("cpu_s_per_gb", (jvms.cpuSeconds() - cpuBefore) * 1e9 / nanos.length / RECORD_BYTES);
-        figures.put("p50_ms", ConnectionLoad.quantile(nanos, 0.5));
-        figures.put("p99_ms", ConnectionLoad.quantile(nanos, 0.99));
+        figures.putAll(jvms.settled(1, () -> {
+            double cpuBefore = jvms.cpuSeconds();
+            long[] nanos = load.exchange(Integer.parseInt(arguments[2]));
+            return Map.of(
+                    "cpu_s_per_gb", (jvms.cpuSeconds() - cpuBefore) * 1e9 / nanos.length / RECORD_BYTES,
+                    "p50_ms", ConnectionLoad.quantile(nanos, 0.5),
+                    "p99_ms", ConnectionLoad.quantile(nanos, 0.99));
+        }));
         System.out.println(new ObjectMapper().writeValueAsString(figures));
     }
 

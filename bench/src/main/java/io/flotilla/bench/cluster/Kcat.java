@@ -1,0 +1,97 @@
+package io.flotilla.bench.cluster;
+
+import io.flotilla.cli.options.CommandException;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.NullMarked;
+
+/** Produces a file of 1 KB records with kcat, which takes far less CPU than a Java producer. Closing deletes the file. */
+@NullMarked
+public final class Kcat implements AutoCloseable {
+    public static final String MISSING =
+            "kcat is not on the PATH, so highest_rate cannot be measured; install it, such as with apt install kcat";
+
+    /** The file repeats one block of so many records. */
+    private static final int BLOCK_RECORDS = 1_000;
+
+    private static final int RECORD_BYTES = 1024;
+
+    /** The bytes of a block's records. */
+    public static final int BLOCK_BYTES = BLOCK_RECORDS * RECORD_BYTES;
+
+    private static final int TIMEOUT_SECONDS = 300;
+
+    private static final Path MEMORY = Path.of("/dev/shm");
+
+    private final BenchCluster cluster;
+    private final Path records;
+
+    private Kcat(BenchCluster cluster, Path records) {
+        this.cluster = cluster;
+        this.records = records;
+    }
+
+    public static boolean isInstalled() {
+        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "kcat")));
+    }
+
+    /**
+     * Writes the file, in memory if there is room: reading it must not load the measured disk, and a pipe would wake its writer for
+     * every few records.
+     *
+     * @throws CommandException if kcat is missing
+     */
+    public static Kcat prepare(BenchCluster cluster, long blocks) throws IOException {
+        if (!isInstalled()) {
+            throw new CommandException(MISSING);
+        }
+        boolean inMemory = Files.isWritable(MEMORY) && MEMORY.toFile().getUsableSpace() > 2 * blocks * BLOCK_BYTES;
+        Path records =
+                Files.createTempFile(inMemory ? MEMORY : cluster.programs().directory(), "flotilla-bench-", ".txt");
+        records.toFile().deleteOnExit();
+        byte[] block = block();
+        try (OutputStream file = Files.newOutputStream(records)) {
+            for (long i = 0; i < blocks; i++) {
+                file.write(block);
+            }
+        }
+        return new Kcat(cluster, records);
+    }
+
+    /**
+     * Sends the file as fast as it goes, with acks=all and without idempotence, and waits for the acknowledgements.
+     *
+     * @throws CommandException if a record was not acknowledged
+     */
+    public void produce(String topic) throws IOException {
+        Programs programs = cluster.programs();
+        Path settings = Files.writeString(
+                programs.directory().resolve("kcat.properties"),
+                programs.security().kcatProperties() + "acks=all\nenable.idempotence=false\n");
+        List<String> command = new ArrayList<>(List.of("kcat", "-P", "-b", cluster.bootstrap(), "-t", topic));
+        programs.run("kcat", command, TIMEOUT_SECONDS, "-F", settings, "-l", records);
+    }
+
+    @Override
+    public void close() throws IOException {
+        Files.deleteIfExists(records);
+    }
+
+    /** Lines of random letters. */
+    private static byte[] block() {
+        byte[] block = new byte[BLOCK_RECORDS * (RECORD_BYTES + 1)];
+        Random random = new Random(1);
+        for (int i = 0; i < block.length; i++) {
+            block[i] = (byte) (i % (RECORD_BYTES + 1) == RECORD_BYTES ? '\n' : 'a' + random.nextInt(26));
+        }
+        return block;
+    }
+}

@@ -1,0 +1,43 @@
+package io.flotilla.bench.report;
+
+import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.Latency;
+import io.flotilla.bench.load.clients.Jvms;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** Marks CPU and latency figures that are not known to come from settled JVMs, and each p99 of less than a minute. */
+@NullMarked
+final class Caveats {
+    private static final Pattern CPU_OR_LATENCY = Pattern.compile("cpu_|p50|p99|avg_ms");
+
+    /** The last record of a measurement is due just before its end, and may be acknowledged before it too. */
+    private static final double LEAST_P99_SECONDS = Latency.P99_SECONDS - 0.1;
+
+    private Caveats() {}
+
+    /** Returns what to append to a figure, such as {@code " [unsettled]"}; empty if it needs no mark. */
+    static String of(Comparison comparison, SystemUnderTest system, String workload, String key) {
+        if (!CPU_OR_LATENCY.matcher(key).find()) {
+            return "";
+        }
+        // A workload with several measurements has keys such as p99_ms@half, or consume_cpu_s_per_gb.
+        String prefix = key.startsWith("consume_") ? "consume_" : "";
+        String suffix = key.contains("@") ? key.substring(key.indexOf('@')) : "";
+        List<Double> compiling = comparison.figures(system.option(), workload, prefix + Jvms.COMPILING + suffix);
+        List<Double> seconds = comparison.figures(system.option(), workload, prefix + Jvms.SECONDS + suffix);
+        if (compiling.isEmpty() || seconds.isEmpty()) {
+            return " [unchecked]";
+        }
+        List<String> marks = new ArrayList<>();
+        if (Spread.of(compiling).max() > Jvms.SETTLED_PCT) {
+            marks.add("unsettled");
+        }
+        if (key.contains("p99") && Spread.of(seconds).min() < LEAST_P99_SECONDS) {
+            marks.add("under a minute");
+        }
+        return marks.isEmpty() ? "" : " " + marks;
+    }
+}

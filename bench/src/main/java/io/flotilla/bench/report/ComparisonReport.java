@@ -1,0 +1,130 @@
+package io.flotilla.bench.report;
+
+import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.report.Comparison.Run;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Everything that is printed and written about a comparison. It needs only the raw figures, and takes those of an unfinished run. */
+@NullMarked
+public final class ComparisonReport {
+    /** The part of the page that the README's table and the sizing model follow. */
+    public static final String MAIN_PART = "comparison";
+
+    private final Comparison comparison;
+    private final List<SystemUnderTest> systems;
+    private final LatencyReport latency;
+
+    public ComparisonReport(Comparison comparison) {
+        this.comparison = comparison;
+        this.systems = Stream.concat(
+                        Stream.of(setting("systems").split(",", -1)),
+                        comparison.runs().stream().map(Run::system))
+                .flatMap(name -> SystemUnderTest.named(name).stream())
+                .distinct()
+                .toList();
+        this.latency = new LatencyReport(comparison, systems);
+    }
+
+    public void print(PrintWriter out) {
+        tables().forEach(table -> out.println(table.text()));
+        comparison.failures().forEach((what, why) -> out.println("FAILED  " + what + ": " + why));
+        out.flush();
+    }
+
+    /**
+     * Rewrites a part of a page, with the chart and the raw figures beside it. For {@link #MAIN_PART} it also rewrites the page's part
+     * {@code sizing} and the part {@code performance} of the README two directories above, where they exist.
+     */
+    public void write(Path page, String part) throws IOException {
+        Path directory = Files.createDirectories(page.resolveSibling("benchmarks"));
+        comparison.write(directory.resolve(part + ".json"));
+        if (!latency.isEmpty()) {
+            Files.writeString(directory.resolve(part + ".svg"), latency.svg());
+        }
+        DocPage.put(page, part, results(part));
+        if (part.equals(MAIN_PART)) {
+            DocPage.replace(page, "sizing", SizingModel.markdown(comparison));
+            Path readme =
+                    page.toAbsolutePath().resolveSibling("../../README.md").normalize();
+            String chart = latency.isEmpty()
+                    ? ""
+                    : "![Produce latency by load](docs/internals/benchmarks/%s.svg)\n\n".formatted(part);
+            DocPage.replace(readme, "performance", chart + Headlines.markdown(comparison));
+        }
+    }
+
+    /** Workloads share a table if the same systems ran them, so that no table has an empty column. */
+    private List<Rows> tables() {
+        Map<List<SystemUnderTest>, List<Workload>> groups = new LinkedHashMap<>();
+        for (Workload workload : Workload.values()) {
+            List<SystemUnderTest> columns =
+                    systems.stream().filter(system -> ran(system, workload)).toList();
+            if (workload != Workload.LATENCY_CURVE && !columns.isEmpty()) {
+                groups.computeIfAbsent(columns, key -> new ArrayList<>()).add(workload);
+            }
+        }
+        List<Rows> tables = new ArrayList<>();
+        if (latency.hasTable()) {
+            tables.add(latency.table());
+        }
+        groups.forEach((columns, workloads) -> tables.add(ComparisonTable.of(comparison, columns, workloads)));
+        return tables;
+    }
+
+    private boolean ran(SystemUnderTest system, Workload workload) {
+        return comparison.runs().stream()
+                .anyMatch(run -> run.system().equals(system.option())
+                        && (run.figures().containsKey(workload.option())
+                                || run.failures().containsKey(workload.option())));
+    }
+
+    private String results(String part) {
+        StringBuilder page = new StringBuilder("""
+                Measured on %s.
+
+                ```
+                %s
+                ```
+
+                Three brokers of %s heap each, replication factor 3, acks=all, scale %s; the run %s %s minutes.%s
+
+                """.formatted(
+                        comparison.machine().text(),
+                        comparison.command(),
+                        setting("heap"),
+                        setting("scale"),
+                        setting("finished").equals("false") ? "was interrupted after" : "took",
+                        setting("minutes"),
+                        setting("rounds").equals("1")
+                                ? ""
+                                : " A figure with a range is the median of several rounds; ratios are of medians."));
+        for (SystemUnderTest system : systems) {
+            String build = system.isKafka()
+                    ? setting("kafka")
+                    : system == SystemUnderTest.FLOTILLA_OTHER ? setting("other") : "";
+            page.append("- `%s`%s %s.\n"
+                    .formatted(system.option(), build.isEmpty() ? "" : " (" + build + ")", system.durability()));
+        }
+        if (!latency.isEmpty()) {
+            page.append("\n![Latency against offered load](benchmarks/%s.svg)\n".formatted(part));
+        }
+        tables().forEach(table -> page.append('\n').append(table.markdown()));
+        page.append(DocPage.failures(comparison.failures()));
+        page.append("\nThe raw figures are in [%1$s.json](benchmarks/%1$s.json).\n".formatted(part));
+        return page.toString();
+    }
+
+    private String setting(String name) {
+        return comparison.settings().getOrDefault(name, "");
+    }
+}

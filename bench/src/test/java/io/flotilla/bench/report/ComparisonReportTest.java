@@ -1,0 +1,146 @@
+package io.flotilla.bench.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.report.Comparison.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes reports into copies of the project's README and benchmarks page. */
+class ComparisonReportTest {
+    private static final Machine MACHINE =
+            new Machine("CPU, 2 cores", 1024, "ext4", "Linux", "Java", 0, "today", "abc");
+
+    private Path readme = Path.of("");
+    private Path page = Path.of("");
+
+    @BeforeEach
+    void copyDocs(@TempDir Path home) throws IOException {
+        readme = Files.copy(Path.of("../README.md"), home.resolve("README.md"));
+        Path internals = Files.createDirectories(home.resolve("docs/internals"));
+        page = Files.copy(Path.of("../docs/internals/benchmarks.md"), internals.resolve("benchmarks.md"));
+    }
+
+    private static Run run(String system, String workload, Map<String, Double> figures) {
+        return new Run(1, system, Map.of(workload, figures), Map.of());
+    }
+
+    private static Run steady(String system, double p99, double compiling, double seconds) {
+        return run(
+                system,
+                "steady_6k",
+                Map.of(
+                        "records_s",
+                        6_000.0,
+                        "p50_ms",
+                        2.0,
+                        "p99_ms",
+                        p99,
+                        "cpu_s_per_gb",
+                        p99 * 10,
+                        "compiling_pct",
+                        compiling,
+                        "measured_s",
+                        seconds));
+    }
+
+    /** Goes through a file, as {@code --from} does. */
+    private void write(String part, Run... runs) throws IOException {
+        Path saved = readme.resolveSibling("saved.json");
+        Map<String, String> settings =
+                Map.of("systems", "flotilla,kafka", "kafka", "9.9.9", "finished", "false", "minutes", "7");
+        new Comparison(MACHINE, "bin/flotilla bench", settings, List.of(runs)).write(saved);
+        new ComparisonReport(Comparison.read(saved)).write(page, part);
+    }
+
+    @Test
+    void settledMinutesGetVerdictsAndReplaceTheReadmesTable() throws IOException {
+        write("comparison", steady("kafka", 10, 5, 60), steady("flotilla", 3, 1, 59.999));
+
+        assertThat(page)
+                .content()
+                .contains("| steady_6k | p99_ms | ms | 3 | 10 | 0.30x (target <= 0.25x: missed) |")
+                .contains("| steady_6k | cpu_s_per_gb | s/GB | 30 | 100 | 0.30x (target <= 0.35x: met) |");
+        assertThat(readme)
+                .content()
+                .contains("| p99 latency at 6,000 records/s | 3 ms | 10 ms |", "Kafka 9.9.9", "## Limits")
+                .doesNotContain("Broker memory with 1,000 idle partitions");
+        assertThat(page.resolveSibling("benchmarks/comparison.svg")).content().contains("6000: 3");
+    }
+
+    @Test
+    void unsettledAndShortFiguresAreMarkedEverywhere() throws IOException {
+        write("comparison", steady("kafka", 10, 5.1, 60), steady("flotilla", 3, 1, 30));
+
+        assertThat(page).content().contains("| 3 [under a minute] | 10 [unsettled] |", "| 30 | 100 [unsettled] |");
+        assertThat(readme).content().contains("| 3 ms [under a minute] | 10 ms [unsettled] |");
+    }
+
+    @Test
+    void eachFractionOfKafkasRateHasItsOwnRowAndCheck() throws IOException {
+        Map<String, Double> figures = Map.of(
+                "highest_rate", 24_000.0,
+                "records_s@half", 12_000.0,
+                "p99_ms@half", 8.0,
+                "compiling_pct@half", 1.0,
+                "measured_s@half", 60.0,
+                "records_s@all", 24_000.0,
+                "p99_ms@all", 9.0,
+                "compiling_pct@all", 9.0,
+                "measured_s@all", 60.0);
+        write("comparison", run("kafka", "latency_fractions", figures), run("flotilla", "latency_fractions", figures));
+
+        assertThat(readme)
+                .content()
+                .contains("half of Kafka's highest rate from a Java producer (12,000/s) | 8 ms | 8 ms |")
+                .contains("(24,000/s) | 9 ms [unsettled] | 9 ms [unsettled] |");
+        assertThat(page).content().contains("| p99_ms@half | ms | 8 | 8 | 1.00x (target <= 0.25x: missed) |");
+    }
+
+    @Test
+    void anInterruptedRunReportsWhatItHasAndWhyTheRestFailed() throws IOException {
+        write(
+                "comparison",
+                run("flotilla", "partitions_10k", Map.of("serving_s", 8.0)),
+                run("flotilla-other", "partitions_10k", Map.of("serving_s", 20.0)),
+                new Run(1, "kafka", Map.of(), Map.of("partitions_10k", "no leaders")));
+
+        assertThat(page)
+                .content()
+                .contains("was interrupted after 7 minutes", "Failed: kafka partitions_10k: no leaders")
+                .contains("| serving_s | s | 8 | - | 20 | - | 0.40x (target <= 0.50x: met) |")
+                .contains("lacks `cpu_s_per_gb` of `produce_1k`");
+    }
+
+    @Test
+    void theSizingModelFollowsFromTheRows() throws IOException {
+        write(
+                "comparison",
+                run("flotilla", "produce_1k", Map.of("cpu_s_per_gb", 10.0, "disk_bytes_per_byte", 1.25)),
+                run("flotilla", "spread_300", Map.of("cpu_s_per_gb", 94.0)),
+                run("flotilla", "consume_1k", Map.of("cpu_s_per_gb", 1.0)),
+                run("flotilla", "partitions_100k", Map.of("heap_kb_per_replica", 10.0, "led_s", 200.0)));
+
+        assertThat(page)
+                .content()
+                .contains("producers 80 MB/s, the network 188 MB/s, and the CPU 400 MB/s in full batches or 50 MB/s")
+                .contains("Full batches (disk-bound) | Small batches (CPU-bound)")
+                .contains("| 30 | 2.4 GB/s | 1.5 GB/s | 1,000,000 | 145 |", "take 1.02 GB of heap");
+    }
+
+    @Test
+    void anotherPartLeavesTheReadmeAndTheMainResults() throws IOException {
+        String before = Files.readString(page);
+
+        write("trial", steady("kafka", 10, 1, 60), steady("flotilla", 3, 1, 60));
+
+        assertThat(readme).hasSameTextualContentAs(Path.of("../README.md"));
+        assertThat(page).content().startsWith(before).contains("<!-- begin trial -->");
+    }
+}
