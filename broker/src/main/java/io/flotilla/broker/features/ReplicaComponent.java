@@ -6,6 +6,7 @@ import io.flotilla.broker.api.internal.RangeChecksumHandler;
 import io.flotilla.broker.api.internal.ReadCommittedHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
@@ -58,6 +59,7 @@ public final class ReplicaComponent implements Component {
     @Override
     public void metadataChanged(MetadataImage image) {
         parts.shards().limitCopying(copyRate(image));
+        parts.shards().expireProducersAfter(parts.layers(image).value(LogProperties.PRODUCER_ID_EXPIRATION_MS));
         replicas.apply(image);
         parts.leaders().forgetDeleted(previous, image);
         previous = image;

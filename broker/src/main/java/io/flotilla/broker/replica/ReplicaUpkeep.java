@@ -110,7 +110,7 @@ final class ReplicaUpkeep {
         return visits;
     }
 
-    /** To be called every {@link #PASS_NANOS}. */
+    /** To be called at least every {@link #PASS_NANOS}. */
     void pass() {
         if (!passing) {
             passing = true;

@@ -60,6 +60,8 @@ public final class Shard {
     private boolean stopped;
     private final AtomicLong groupChanges = new AtomicLong();
 
+    /** Between two passes of the upkeep. Set from any thread. */
+    volatile long upkeepNanos = ReplicaUpkeep.PASS_NANOS;
     /** Set from any thread. */
     volatile BooleanSupplier budgetExhausted = () -> false;
 
@@ -246,7 +248,7 @@ public final class Shard {
                 }
             });
         }
-        if (now - lastLogUpkeep >= ReplicaUpkeep.PASS_NANOS) {
+        if (now - lastLogUpkeep >= upkeepNanos) {
             lastLogUpkeep = now;
             upkeep.pass();
             logBursts.summarize();

@@ -146,6 +146,12 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         shards.forEach(shard -> shard.budgetExhausted = exhausted);
     }
 
+    /** Makes the upkeep frequent enough that producers do not outlive a short {@code producer.id.expiration.ms} by as much again. */
+    public void expireProducersAfter(long expirationMs) {
+        long nanos = Math.min(ReplicaUpkeep.PASS_NANOS, expirationMs * 1_000_000 / 5);
+        shards.forEach(shard -> shard.upkeepNanos = Math.max(nanos, ReplicaUpkeep.PASS_NANOS / 5));
+    }
+
     /** The watcher gets a mirror's replica, on its loop, after its leadership or its topic's mirror record may have changed. */
     public void watchMirrors(Consumer<Replica> watcher) {
         shards.forEach(shard -> shard.mirrorChanged = watcher);
