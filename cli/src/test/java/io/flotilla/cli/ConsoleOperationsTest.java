@@ -14,10 +14,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's pages for operators: what they show to whom, and what they cost. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleOperationsTest {
     private static final int PARTITIONS = 40;
 
@@ -65,7 +69,9 @@ class ConsoleOperationsTest {
         Await.until(path + " shows " + text, () -> admin.get(path).body().contains(text));
     }
 
+    /** It grants nothing, and must run before the test that does. */
     @Test
+    @Order(1)
     void clientsAreListedUnderTheirUsersForThoseWhoMayDescribeTheCluster() throws IOException {
         Visitor alice = loggedIn("user=alice&password=wonder");
         assertThat(alice.get("/topics").body()).doesNotContain("href=\"/clients\"");

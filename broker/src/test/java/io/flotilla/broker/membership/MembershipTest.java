@@ -173,9 +173,11 @@ class MembershipTest {
 
     @Test
     void aMoveKeepsItsTurnWhileALogIsCopiedButNotForABrokerThatIsGone() {
+        takeAllTurns();
         cluster.reassign(4, 1, 2);
         cluster.await(() -> cluster.replica(4) != null);
         cluster.broker(4).holdDisk();
+        giveBackTurns(TestCluster.MOVES);
         produce(5);
         cluster.loop.advance(2_000);
         assertThat(membership().waitingFor()).startsWith("broker 4, which lacks");
@@ -264,11 +266,13 @@ class MembershipTest {
     @Test
     void whoIsMovedAwayKeepsItsDataUntilTheLeaderHasReported() {
         produce(5);
+        takeAllTurns();
         cluster.reassign(4, 5, 1);
-        cluster.await(
-                () -> membership().step() == Step.CATCHING_UP || membership().step() == Step.COMMITTING);
+        cluster.await(() -> membership().step() == Step.CATCHING_UP);
         cluster.holdMetadata(true);
+        giveBackTurns(TestCluster.MOVES);
         cluster.loop.advance(2_000);
+        assertThat(configuration()).isEqualTo(Configuration.of(1, 4, 5));
         cluster.await(() -> cluster.leader() != null);
         assertThat(cluster.replica(2)).isNotNull();
         assertThat(cluster.replica(3)).isNotNull();
