@@ -17,27 +17,44 @@ public final class TaskBatch {
     /** In the order of their first tasks. There are few loops, so a search beats a map. */
     private final List<Share> shares = new ArrayList<>(0);
 
+    // The only task so far, which needs no share. Most batches have no other.
+    private @Nullable Executor soleLoop;
+    private Runnable soleTask = () -> {};
+    private BooleanSupplier soleAwaited = () -> true;
+
     public void add(Executor loop, Runnable task) {
-        Share share = shareOf(loop);
-        share.tasks.add(task);
-        share.isUrgent = true;
+        add(loop, task, () -> true);
     }
 
     /** Adds a task that wakes its loop only if that waits for it; see {@link LazyExecutor#submit}. */
     public void add(Executor loop, Runnable task, BooleanSupplier awaited) {
-        Share share = shareOf(loop);
-        share.tasks.add(task);
-        share.awaited.add(awaited);
+        if (soleLoop == null && shares.isEmpty()) {
+            soleLoop = loop;
+            soleTask = task;
+            soleAwaited = awaited;
+            return;
+        }
+        if (soleLoop != null) {
+            shareOf(soleLoop).add(soleTask, soleAwaited);
+            soleLoop = null;
+        }
+        shareOf(loop).add(task, awaited);
     }
 
     /** Hands over all that was added. */
     public void post() {
         try {
+            if (soleLoop != null) {
+                LazyExecutor.submit(soleLoop, soleTask, soleAwaited);
+            }
             for (int i = 0; i < shares.size(); i++) {
                 Share share = shares.get(i);
                 LazyExecutor.submit(share.loop, share, share);
             }
         } finally {
+            soleLoop = null;
+            soleTask = () -> {};
+            soleAwaited = () -> true;
             shares.clear();
         }
     }
@@ -60,12 +77,16 @@ public final class TaskBatch {
 
     private static final class Share implements Runnable, BooleanSupplier {
         final Executor loop;
-        final List<Runnable> tasks = new ArrayList<>(2);
-        final List<BooleanSupplier> awaited = new ArrayList<>(0);
-        boolean isUrgent;
+        final List<Runnable> tasks = new ArrayList<>();
+        final List<BooleanSupplier> awaited = new ArrayList<>();
 
         Share(Executor loop) {
             this.loop = loop;
+        }
+
+        void add(Runnable task, BooleanSupplier isAwaited) {
+            tasks.add(task);
+            awaited.add(isAwaited);
         }
 
         /** Whether the loop waits for any of the tasks. */
@@ -76,7 +97,7 @@ public final class TaskBatch {
                     return true;
                 }
             }
-            return isUrgent;
+            return false;
         }
 
         @Override
