@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Compares two answers field by field. Elements of lists are matched by their keys, since Kafka's order is mostly that of a hash table;
@@ -77,7 +80,9 @@ final class Comparison {
         if (kafka.equals(flotilla)) {
             return;
         }
-        if (kafka.isObject() && flotilla.isObject()) {
+        if (exchange.api() == ApiKeys.FETCH && kafka.has("records") && flotilla.has("records")) {
+            compareFetched(path + ".", kafka, flotilla, error);
+        } else if (kafka.isObject() && flotilla.isObject()) {
             compareObjects(path.isEmpty() ? "" : path + ".", kafka, flotilla, error);
         } else if (kafka.isArray() && flotilla.isArray()) {
             boolean inRecords = path.contains(".records");
@@ -98,6 +103,21 @@ final class Comparison {
         } else {
             add(path, kafka, flotilla, error);
         }
+    }
+
+    private void compareFetched(String path, JsonNode kafka, JsonNode flotilla, String error) {
+        long theirs = FetchedRange.lastOffset(kafka);
+        long ours = FetchedRange.lastOffset(flotilla);
+        long both = Math.min(theirs, ours);
+        if (both < 0 && theirs != ours) {
+            compareObjects(path, kafka, flotilla, error);
+            return;
+        }
+        if (theirs != ours) {
+            differences.add(
+                    new Difference(exchange, path + "lastOffset", String.valueOf(theirs), String.valueOf(ours), error));
+        }
+        compareObjects(path, FetchedRange.upTo(kafka, both), FetchedRange.upTo(flotilla, both), error);
     }
 
     private void compareObjects(String path, JsonNode kafka, JsonNode flotilla, String outerError) {
@@ -176,7 +196,10 @@ final class Comparison {
         // Elements with the same key are paired in an order that does not depend on the broker's.
         elements.sort(Comparator.comparing(element -> key(element).isEmpty()
                 ? ""
-                : element.findValuesAsText("errorCode").toString()));
+                : element.findValuesAsText("errorCode").stream()
+                        .filter(code -> !code.equals("NONE"))
+                        .collect(Collectors.toCollection(TreeSet::new))
+                        .toString()));
         Map<String, JsonNode> keyed = new LinkedHashMap<>();
         for (JsonNode element : elements) {
             String key = key(element);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.itests.differential.Search.Finding;
 import io.flotilla.itests.differential.client.Endpoint;
 import io.flotilla.itests.differential.client.Family;
+import io.flotilla.itests.differential.client.StepKind;
 import io.flotilla.itests.differential.groups.GroupFamily;
 import io.flotilla.itests.differential.groups.TransactionSteps;
 import io.flotilla.itests.differential.steps.AclSteps;
@@ -17,6 +18,7 @@ import io.flotilla.itests.differential.steps.QuotaSteps;
 import io.flotilla.itests.differential.steps.TelemetrySteps;
 import io.flotilla.itests.differential.steps.TopicSteps;
 import io.flotilla.itests.real.TestDirectory;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -92,18 +96,15 @@ class DifferentialTest {
                 .isNotEmpty();
         AllowedDifferences allowed = AllowedDifferences.read();
         Search search = new Search(brokers.kafka(), brokers.flotilla(), families, allowed);
-        playAll(search, families);
+        playAll(
+                search,
+                FIRST_SEED,
+                SEEDS,
+                STEPS.isEmpty() ? REQUESTS : Integer.MAX_VALUE,
+                seed -> steps(seed, families));
 
         String options = CHOSEN_FAMILIES.isEmpty() ? "" : " -Dflotilla.differential.families=" + CHOSEN_FAMILIES;
-        List<Finding> findings = search.confirm(REPLAYS);
-        Path report = TestDirectory.empty("differential").resolve("differences.txt");
-        Files.writeString(
-                report,
-                findings.stream().map(finding -> finding.describe(options)).collect(Collectors.joining("\n")));
-        System.out.println(Files.readString(report));
-        assertThat(findings.stream().map(finding -> finding.difference().signature()))
-                .as("differences that %s does not list; %s has their requests", AllowedDifferences.PAGE, report)
-                .isEmpty();
+        assertNone(search.confirm(REPLAYS), finding -> finding.describe() + finding.command(options));
 
         if (CHOSEN_FAMILIES.isEmpty() && SEEDS * REQUESTS >= REQUESTS_THAT_COVER_ALL) {
             allowed.unused().forEach(row -> System.out.println("No difference needed " + row));
@@ -112,6 +113,20 @@ class DifferentialTest {
                     .as("what Flotilla announces, but no step sent to both brokers")
                     .isEmpty();
         }
+    }
+
+    @Test
+    void settingsTakeTheSameValues() throws Exception {
+        Family family = new ConfigSteps();
+        List<StepKind> sweep = ConfigSteps.sweep();
+        Search search = new Search(brokers.kafka(), brokers.flotilla(), List.of(family), AllowedDifferences.read());
+
+        playAll(search, 0, Endpoint.GUESTS, Integer.MAX_VALUE, share -> IntStream.range(0, sweep.size())
+                .filter(index -> index % Endpoint.GUESTS == share)
+                .mapToObj(index -> new Step(index, family, sweep.get(index), index))
+                .toList());
+
+        assertNone(search.confirm(0), Finding::describe);
     }
 
     @Test
@@ -137,21 +152,31 @@ class DifferentialTest {
         });
     }
 
-    private static void playAll(Search search, List<Family> families) throws Exception {
+    private static void assertNone(List<Finding> findings, Function<Finding, String> description) throws IOException {
+        Path report = TestDirectory.empty("differential").resolve("differences.txt");
+        Files.writeString(report, findings.stream().map(description).collect(Collectors.joining("\n\n")));
+        System.out.println(Files.readString(report));
+        assertThat(findings.stream().map(finding -> finding.difference().signature()))
+                .as("differences that %s does not list; %s has their requests", AllowedDifferences.PAGE, report)
+                .isEmpty();
+    }
+
+    private static void playAll(Search search, long firstSeed, int seeds, int requests, LongFunction<List<Step>> steps)
+            throws Exception {
         AtomicInteger started = new AtomicInteger();
         long startNanos = System.nanoTime();
         List<Callable<Void>> players = new ArrayList<>();
         for (int number = 0; number < Endpoint.GUESTS; number++) {
             String guest = Endpoint.guest(number);
             players.add(() -> {
-                for (int next = started.getAndIncrement(); next < SEEDS; next = started.getAndIncrement()) {
-                    long seed = FIRST_SEED + next;
-                    search.play(seed, steps(seed, families), STEPS.isEmpty() ? REQUESTS : Integer.MAX_VALUE, guest);
+                for (int next = started.getAndIncrement(); next < seeds; next = started.getAndIncrement()) {
+                    long seed = firstSeed + next;
+                    search.play(seed, steps.apply(seed), requests, guest);
                     System.out.printf(
                             "Seed %d (%d of %d) ended after %d s; so far %d distinct unlisted differences and %d fresh starts%n",
                             seed,
                             next + 1,
-                            SEEDS,
+                            seeds,
                             TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
                             search.distinct(),
                             search.splits());

@@ -34,7 +34,8 @@ final class Episode implements AutoCloseable {
             List<Difference> found = Comparison.of(theirs.get(i), ours.get(i));
             differences.addAll(found);
             if (found.stream().anyMatch(Difference::isErrorCode)) {
-                return new Outcome(theirs.subList(0, i + 1), ours.subList(0, i + 1), differences);
+                boolean cutShort = Math.max(theirs.size(), ours.size()) > i + 1;
+                return new Outcome(theirs.subList(0, i + 1), ours.subList(0, i + 1), differences, cutShort);
             }
         }
         if (theirs.size() != ours.size()) {
@@ -47,7 +48,7 @@ final class Episode implements AutoCloseable {
                     ours.size() > shared ? answer : "absent",
                     "NONE"));
         }
-        return new Outcome(theirs.subList(0, shared), ours.subList(0, shared), differences);
+        return new Outcome(theirs.subList(0, shared), ours.subList(0, shared), differences, false);
     }
 
     private boolean wasPlayed(Family family) {
@@ -68,6 +69,10 @@ final class Episode implements AutoCloseable {
         }
     }
 
-    /** The exchanges that a step compared, pair by pair. */
-    record Outcome(List<Exchange> kafka, List<Exchange> flotilla, List<Difference> differences) {}
+    /**
+     * The exchanges that a step compared, pair by pair.
+     *
+     * @param cutShort whether further requests followed, in which the brokers may have done different things
+     */
+    record Outcome(List<Exchange> kafka, List<Exchange> flotilla, List<Difference> differences, boolean cutShort) {}
 }

@@ -55,7 +55,7 @@ final class Search {
 
     /** Returns whether the brokers may have done different things. */
     private boolean judge(long seed, Episode episode, Outcome outcome) {
-        boolean split = false;
+        boolean split = outcome.cutShort();
         for (Difference difference : outcome.differences()) {
             boolean listed = allowed.allow(difference);
             if (!listed) {
@@ -75,6 +75,9 @@ final class Search {
     private synchronized void add(Finding finding) {
         List<Finding> alike =
                 findings.computeIfAbsent(finding.difference().signature(), signature -> new ArrayList<>());
+        if (alike.isEmpty()) {
+            System.out.println("Not yet confirmed: " + finding.describe());
+        }
         alike.add(finding);
         alike.sort(Comparator.comparingInt(each -> each.steps().size()));
         if (alike.size() > CANDIDATES) {
@@ -115,7 +118,7 @@ final class Search {
                     .ifPresentOrElse(
                             finding -> confirmed.add(shrink(finding, replays)),
                             () -> System.out.println(
-                                    "Did not repeat: " + alike.get(0).describe("")));
+                                    "Did not repeat: " + alike.get(0).describe()));
         });
         return confirmed;
     }
@@ -157,8 +160,7 @@ final class Search {
     record Finding(long seed, List<Step> steps, Difference difference, List<Outcome> outcomes) {
         private static final int LINE_LIMIT = 900;
 
-        /** @param options the further properties that a replay needs */
-        String describe(String options) {
+        String describe() {
             StringBuilder text =
                     new StringBuilder(difference.signature()).append("\n  ").append(cut(difference.toString()));
             for (Outcome outcome : outcomes) {
@@ -173,11 +175,15 @@ final class Search {
                     }
                 }
             }
+            return text.toString();
+        }
+
+        /** @param options the further properties that a replay needs */
+        String command(String options) {
             List<String> indexes =
                     steps.stream().map(step -> String.valueOf(step.index())).toList();
-            return text
-                    + "\n  mvn verify -Dtest='DifferentialTest#answers*' -Dsurefire.failIfNoSpecifiedTests=false -Dflotilla.seed=%d%s -Dflotilla.differential.steps=%s\n"
-                            .formatted(seed, options, String.join(",", indexes));
+            return "\n  mvn verify -Dtest='DifferentialTest#answers*' -Dsurefire.failIfNoSpecifiedTests=false -Dflotilla.seed=%d%s -Dflotilla.differential.steps=%s"
+                    .formatted(seed, options, String.join(",", indexes));
         }
 
         private static String cut(String line) {

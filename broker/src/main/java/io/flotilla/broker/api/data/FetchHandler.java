@@ -109,7 +109,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             FetchResponse.Partition answer = answers.get(i);
             FetchSession.Wanted partition = wanted.get(i);
             boolean news = partition.isNews(answer);
-            if (isReadable(answer.records())) {
+            if (opened.incremental() && isReadable(answer.records())) {
                 opened.session().served(partition);
             }
             if (news || !opened.incremental()) {

@@ -90,16 +90,16 @@ final class FetchSession {
         return lastUsedNanos;
     }
 
-    /** Whether this is the epoch of the next request; if so, moves on to the one after. Epochs wrap around to 1. */
-    boolean advance(int epoch) {
-        if (epoch != nextEpoch) {
-            return false;
-        }
-        nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
-        return true;
+    boolean expects(int epoch) {
+        return epoch == nextEpoch;
     }
 
-    /** Takes over what a request adds, changes and forgets. */
+    /** Moves on to the next epoch. Epochs wrap around to 1. */
+    void advance() {
+        nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
+    }
+
+    /** Takes over what a request adds and changes. */
     void update(FetchRequest request) {
         for (FetchRequest.Topic topic : request.topics()) {
             for (FetchRequest.Partition partition : topic.partitions()) {
@@ -112,6 +112,9 @@ final class FetchSession {
                 }
             }
         }
+    }
+
+    void forget(FetchRequest request) {
         for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
             topic.partitions().forEach(index -> wanted.remove(new Key(topic.topic(), topic.topicId(), index)));
         }

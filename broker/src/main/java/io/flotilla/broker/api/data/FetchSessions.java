@@ -80,17 +80,18 @@ public final class FetchSessions {
         if (session == null || !session.owner().equals(principal)) {
             return new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
-        if (session.byId() != byId) {
-            return new Opened.Refused(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
-        }
         if (!session.enter(clock.nanoTime())) {
             return new Opened.Refused(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
         }
-        if (!session.advance(request.sessionEpoch())) {
+        boolean inOrder = session.expects(request.sessionEpoch());
+        if (!inOrder || session.byId() != byId) {
             session.leave();
-            return new Opened.Refused(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
+            return new Opened.Refused(
+                    inOrder ? ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR : ErrorCode.INVALID_FETCH_SESSION_EPOCH);
         }
+        session.advance();
         session.update(request);
+        session.forget(request);
         if (session.size() > MAX_PARTITIONS) {
             sessions.remove(session.id(), session);
             return new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);

@@ -77,7 +77,8 @@ final class StreamsRules implements GroupRules<Application, StreamsGroupMemberMe
     /** The assignor also looks at the process id, but that never changes. */
     @Override
     public boolean affectsAssignment(StreamsGroupMemberMetadataValue before, StreamsGroupMemberMetadataValue after) {
-        return !Set.copyOf(before.clientTags()).equals(Set.copyOf(after.clientTags()));
+        return before.topologyEpoch() != after.topologyEpoch()
+                || !Set.copyOf(before.clientTags()).equals(Set.copyOf(after.clientTags()));
     }
 
     @Override

@@ -132,9 +132,9 @@ public final class Client implements AutoCloseable {
         return this;
     }
 
-    /** Goes on as the guest in one step out of eight. */
+    /** Goes on as the guest in a few steps. */
     public Client anyUser() {
-        return on(dice.chance(12) ? GUEST : ADMIN);
+        return on(dice.chance(Dice.ODD_PERCENT * 6 / 5) ? GUEST : ADMIN);
     }
 
     /** Marks the step's further requests with a condition, in the words of the table of allowed differences. */

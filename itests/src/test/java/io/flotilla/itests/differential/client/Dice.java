@@ -7,6 +7,9 @@ import java.util.function.Supplier;
 
 /** A step's choices. Both brokers get the same rolls, provided that the step rolls in the same order. */
 public final class Dice {
+    /** A higher share reaches requests with two faults sooner, and deep states later. */
+    static final int ODD_PERCENT = Integer.getInteger("flotilla.differential.odd", 10);
+
     private final SplittableRandom random;
 
     Dice(long seed) {
@@ -31,11 +34,11 @@ public final class Dice {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** Returns the usual value nine times out of ten. */
+    /** Returns the usual value in all but {@link #ODD_PERCENT} of the rolls. */
     @SafeVarargs
     public final <T> T mostly(T usual, T... odd) {
         T other = odd[random.nextInt(odd.length)];
-        return chance(90) ? usual : other;
+        return chance(100 - ODD_PERCENT) ? usual : other;
     }
 
     /** Returns a list that mostly has one element, sometimes two or three, and rarely none. */

@@ -67,6 +67,8 @@ final class ClassicSteps {
                 if (client.dice().chance(10)) {
                     client.on(Client.ADMIN)
                             .send(leaveRequest(client, group, List.of(new Identity(answer.memberId(), null, -1))));
+                    client.condition(true, "after a pending member left");
+                    group.members.values().forEach(member -> heartbeat(client, group, member.identity()));
                     return;
                 }
                 request = request.duplicate().setMemberId(answer.memberId());

@@ -42,6 +42,9 @@ final class Group {
     /** Whether a plain commit has followed. */
     boolean overtaken;
 
+    /** Whether another member has tried to use a member's instance id. */
+    boolean instanceRefused;
+
     Group(String id) {
         this.id = id;
     }

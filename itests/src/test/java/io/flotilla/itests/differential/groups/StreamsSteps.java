@@ -27,11 +27,13 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Members of streams groups. As in {@link ConsumerSteps}, a group with several members is stable between steps. */
 final class StreamsSteps {
     private static final byte MISSING_INTERNAL_TOPICS = 3;
     private static final String MOVES_STATE = "members share stateful tasks";
+    private static final String INSTANCE_REFUSED = "an instance id was refused";
     private static final String[] TASKS = {"activeTasks", "standbyTasks", "warmupTasks", "partitionsByUserEndpoint"};
 
     private StreamsSteps() {}
@@ -214,10 +216,14 @@ final class StreamsSteps {
         stabilizeIfShared(client, group);
         client.condition(movesState(group, addsCompany), MOVES_STATE);
         boolean shared = addsCompany || group.members.size() > 1;
-        return client.anyUser()
+        client.condition(group.instanceRefused, INSTANCE_REFUSED);
+        var answer = client.anyUser()
                 .start(request, client.version(ApiKeys.STREAMS_GROUP_HEARTBEAT))
                 .masking(shared ? Masks.without(TASKS) : Masks.without())
                 .await(StreamsGroupHeartbeatResponseData.class);
+        group.instanceRefused |= answer.errorCode() == Errors.UNRELEASED_INSTANCE_ID.code()
+                || answer.errorCode() == Errors.FENCED_INSTANCE_ID.code();
+        return answer;
     }
 
     private static boolean movesState(Group group, boolean addsCompany) {
@@ -289,6 +295,7 @@ final class StreamsSteps {
         groups.forEach(group -> stabilizeIfShared(client, group));
         client.condition(groups.stream().anyMatch(group -> group.members.isEmpty()), "a group without members");
         client.condition(groups.stream().anyMatch(group -> movesState(group, false)), MOVES_STATE);
+        client.condition(groups.stream().anyMatch(group -> group.instanceRefused), INSTANCE_REFUSED);
         var request = new StreamsGroupDescribeRequestData()
                 .setGroupIds(Groups.ids(groups))
                 .setIncludeAuthorizedOperations(client.dice().chance(30))

@@ -5,6 +5,7 @@ import io.flotilla.itests.differential.client.Client;
 import io.flotilla.itests.differential.client.Dice;
 import io.flotilla.itests.differential.groups.Group.Kind;
 import io.flotilla.itests.differential.groups.Producer.Claim;
+import io.flotilla.itests.differential.steps.FetchSteps;
 import io.flotilla.itests.differential.steps.Topics;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
@@ -63,7 +64,7 @@ final class TransactionalWrites {
 
         int sequence = dice.chance(5) && next > 0 ? next + 2 : next;
         var record = new SimpleRecord(System.currentTimeMillis(), new byte[] {1}, new byte[] {2});
-        MemoryRecords records = dice.chance(96) || next == 0 || !claim.equals(producer.claim())
+        MemoryRecords records = dice.chance(96) || next == 0 || sequence != next || !claim.equals(producer.claim())
                 ? MemoryRecords.withTransactionalRecords(
                         Compression.NONE, claim.id(), claim.epoch(), sequence, record, record)
                 : MemoryRecords.withIdempotentRecords(
@@ -169,6 +170,7 @@ final class TransactionalWrites {
                         .setPartition(partition)
                         .setFetchOffset(offset)
                         .setPartitionMaxBytes(1 << 20)));
+        client.condition(true, FetchSteps.ROOM_FOR_MORE);
         client.send(new FetchRequestData().setIsolationLevel(READ_COMMITTED).setTopics(List.of(asked)));
     }
 

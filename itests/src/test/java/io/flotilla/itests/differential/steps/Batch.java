@@ -74,6 +74,16 @@ final class Batch {
         return builder.build().buffer();
     }
 
+    /** Draws a batch with ordinary timestamps, so that the fault to come is its only one. */
+    static ByteBuffer ordinary(Dice dice) {
+        while (true) {
+            ByteBuffer batch = valid(dice, dice.between(1, 3), -1, -1, -1);
+            if (batch.getLong(MAX_TIMESTAMP) < FUTURE_MS) {
+                return batch;
+            }
+        }
+    }
+
     /** Spoils a valid batch, and marks the request with the fault. */
     static MemoryRecords faulty(Client client, ByteBuffer batch) {
         String fault = client.dice().among(FAULTS);

@@ -158,6 +158,7 @@ public final class ClusterSteps implements Family {
                         client.version(ApiKeys.ELECT_LEADERS) >= 1
                                 ? dice.mostly(dice.between(0, 1), 2).byteValue()
                                 : 0);
+        client.condition(request.electionType() > 1, "an unknown election type");
         request.topicPartitions().addAll(dice.some(() -> new ElectLeadersRequestData.TopicPartitions()
                 .setTopic(topics.usual())
                 .setPartitions(dice.some(topics::partition))));

@@ -7,6 +7,7 @@ import io.flotilla.itests.differential.client.Client;
 import io.flotilla.itests.differential.client.Dice;
 import io.flotilla.itests.differential.client.Family;
 import io.flotilla.itests.differential.client.StepKind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -30,6 +31,10 @@ public final class ConfigSteps implements Family {
     private static final byte UNKNOWN_TYPE = 99;
     private static final byte SET = 0;
     private static final byte DELETE = 1;
+    private static final byte APPEND = 2;
+    private static final byte SUBTRACT = 3;
+    /** Stands for AlterConfigs, which has no operations. */
+    private static final byte REPLACE = Byte.MIN_VALUE;
 
     private record Resource(byte type, String name) {}
 
@@ -98,11 +103,11 @@ public final class ConfigSteps implements Family {
     private static void changeTopic(Client client) {
         Dice dice = client.dice();
         var topic = new Resource(TOPIC, Topics.of(client).usual());
-        alter(
+        alterAnyhow(
                 client,
                 List.of(topic),
                 dice.some(() -> Setting.ofTopic(dice)),
-                () -> dice.mostly(dice.oneOf(SET, SET, SET, DELETE), (byte) 2, (byte) 3),
+                () -> dice.mostly(dice.oneOf(SET, SET, SET, DELETE), APPEND, SUBTRACT),
                 false);
         client.settle();
     }
@@ -112,7 +117,7 @@ public final class ConfigSteps implements Family {
         Setting setting = dice.oneOf(
                 new Setting("consumer.session.timeout.ms", "50000"),
                 new Setting("share.auto.offset.reset", "earliest"));
-        alter(
+        alterAnyhow(
                 client,
                 List.of(new Resource(GROUP, client.name("configured"))),
                 List.of(setting),
@@ -121,24 +126,71 @@ public final class ConfigSteps implements Family {
         client.settle();
     }
 
+    /** One step for each setting, value and way to change it. Random steps would take hours to reach them all. */
+    public static List<StepKind> sweep() {
+        List<StepKind> steps = new ArrayList<>();
+        for (Resource resource : List.of(
+                new Resource(TOPIC, "a"),
+                new Resource(GROUP, "configured"),
+                new Resource(CLIENT_METRICS, "configured"),
+                new Resource(BROKER, "1"),
+                new Resource(BROKER, ""))) {
+            for (String name : Setting.names(resource.type())) {
+                Setting.allValues(name).forEach(setting -> steps.add(sweepStep(resource, setting, SET)));
+                for (byte operation : new byte[] {REPLACE, DELETE, APPEND, SUBTRACT}) {
+                    Setting.someValues(name).forEach(setting -> steps.add(sweepStep(resource, setting, operation)));
+                }
+            }
+        }
+        return steps;
+    }
+
+    private static StepKind sweepStep(Resource shortNamed, Setting setting, byte operation) {
+        return reading("validate a setting", 1, client -> {
+            byte type = shortNamed.type();
+            String name = type == BROKER ? shortNamed.name() : client.name(shortNamed.name());
+            var resource = new Resource(type, type == TOPIC ? Topics.of(client).ensure(name) : name);
+            mark(client, resource, setting);
+            alter(client, List.of(resource), List.of(setting), operation == REPLACE ? null : () -> operation, true);
+        });
+    }
+
     private static void validate(Client client) {
         Dice dice = client.dice();
         Resource resource = usual(client);
         Setting setting = Setting.wild(dice, resource.type());
+        mark(client, resource, setting);
+        alterAnyhow(
+                client, List.of(resource), List.of(setting), () -> dice.mostly(SET, DELETE, APPEND, SUBTRACT), true);
+    }
+
+    private static void mark(Client client, Resource resource, Setting setting) {
         client.condition(true, setting.name());
         client.condition(resource.type() == BROKER, "a broker");
         client.condition(resource.type() == CLIENT_METRICS, "client metrics");
-        alter(client, List.of(resource), List.of(setting), () -> dice.mostly(SET, DELETE, (byte) 2, (byte) 3), true);
     }
 
     private static void validateOdd(Client client) {
         Dice dice = client.dice();
         Setting setting = new Setting("compression.type", dice.mostly("gzip", (String) null));
         List<Resource> resources = dice.some(() -> odd(client));
-        alter(client, resources, dice.some(() -> setting), () -> dice.mostly(SET, (byte) 4, (byte) -1), true);
+        alterAnyhow(client, resources, dice.some(() -> setting), () -> dice.mostly(SET, (byte) 4, (byte) -1), true);
     }
 
-    /** Sends either of the two APIs. */
+    /** Sends either of the two APIs, as any user. */
+    private static void alterAnyhow(
+            Client client,
+            List<Resource> resources,
+            List<Setting> settings,
+            Supplier<Byte> operations,
+            boolean validateOnly) {
+        client.anyUser();
+        // Kafka never answers an AlterConfigs that names a resource twice.
+        boolean replaces = client.dice().chance(30) && Set.copyOf(resources).size() == resources.size();
+        alter(client, resources, settings, replaces ? null : operations, validateOnly);
+    }
+
+    /** @param operations null for AlterConfigs */
     private static void alter(
             Client client,
             List<Resource> resources,
@@ -146,9 +198,10 @@ public final class ConfigSteps implements Family {
             Supplier<Byte> operations,
             boolean validateOnly) {
         client.condition(resources.contains(new Resource(BROKER, "")), "all brokers");
-        client.anyUser();
-        // Kafka never answers an AlterConfigs that names a resource twice.
-        if (client.dice().chance(30) && Set.copyOf(resources).size() == resources.size()) {
+        client.condition(settings.stream().anyMatch(Setting::hasOddList), "an empty or repeated item");
+        client.conditionOnRepeats(resources, "a resource or setting twice");
+        client.conditionOnRepeats(settings, "a resource or setting twice");
+        if (operations == null) {
             var request = new AlterConfigsRequestData().setValidateOnly(validateOnly);
             for (Resource resource : resources) {
                 var entry = new AlterConfigsRequestData.AlterConfigsResource()
@@ -180,7 +233,8 @@ public final class ConfigSteps implements Family {
                     "an unknown operation");
             client.condition(
                     entry.configs().stream()
-                            .anyMatch(config -> config.configOperation() == 2 || config.configOperation() == 3),
+                            .anyMatch(config ->
+                                    config.configOperation() == APPEND || config.configOperation() == SUBTRACT),
                     "appending or subtracting");
         }
         client.send(request);

@@ -9,6 +9,7 @@ import io.flotilla.itests.differential.client.Dice;
 import io.flotilla.itests.differential.client.Family;
 import io.flotilla.itests.differential.client.StepKind;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -19,6 +20,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Reads records, offsets and epochs, and deletes records. */
 public final class FetchSteps implements Family {
+    /** Marks a fetch whose limits allow more than one batch. */
+    public static final String ROOM_FOR_MORE = "a limit above one batch";
+
     static final StepKind FETCH = reading("fetch", 6, FetchSteps::fetchOnce);
 
     private static final int MIB = 1 << 20;
@@ -123,11 +127,12 @@ public final class FetchSteps implements Family {
     }
 
     private static FetchResponseData fetch(Client client, FetchRequestData request, int version) {
-        boolean tight = request.maxBytes() <= 1
-                || request.topics().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .anyMatch(partition -> partition.partitionMaxBytes() <= 1);
+        boolean tight = request.maxBytes() <= 1 || limits(request).anyMatch(limit -> limit <= 1);
         client.condition(tight, "a limit below one batch");
+        client.condition(
+                request.maxBytes() > 1
+                        && (request.sessionId() != 0 || limits(request).anyMatch(limit -> limit > 1)),
+                ROOM_FOR_MORE);
         return client.start(request, version)
                 .masking(json -> {
                     if (json.path("sessionId").asInt() != 0) {
@@ -135,6 +140,12 @@ public final class FetchSteps implements Family {
                     }
                 })
                 .await(FetchResponseData.class);
+    }
+
+    private static IntStream limits(FetchRequestData request) {
+        return request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToInt(FetchRequestData.FetchPartition::partitionMaxBytes);
     }
 
     private static void fetchInSession(Client client) {
@@ -156,6 +167,7 @@ public final class FetchSteps implements Family {
                 var forgotten = new FetchRequestData.ForgottenTopic().setPartitions(dice.some(topics::partition));
                 request.setForgottenTopicsData(
                         List.of(version >= 13 ? forgotten.setTopicId(topics.id(name)) : forgotten.setTopic(name)));
+                client.condition(fetches(request, forgotten), "a partition that is fetched and forgotten");
             }
         }
         client.condition(!anew, "in a session");
@@ -165,6 +177,14 @@ public final class FetchSteps implements Family {
             session.nextEpoch = request.sessionEpoch() + 1;
             session.version = version;
         }
+    }
+
+    private static boolean fetches(FetchRequestData request, FetchRequestData.ForgottenTopic forgotten) {
+        return request.topics().stream()
+                .filter(topic -> topic.topic().equals(forgotten.topic())
+                        && topic.topicId().equals(forgotten.topicId()))
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> forgotten.partitions().contains(partition.partition()));
     }
 
     private static void listOffsets(Client client) {

@@ -101,12 +101,7 @@ public final class ProduceSteps implements Family {
         Dice dice = client.dice();
         Topics topics = Topics.of(client);
         var request = request(-1);
-        add(
-                client,
-                request,
-                topics.ensure(client.name("plain")),
-                0,
-                Batch.faulty(client, Batch.valid(dice, dice.between(1, 3), -1, -1, -1)));
+        add(client, request, topics.ensure(client.name("plain")), 0, Batch.faulty(client, Batch.ordinary(dice)));
         client.send(request);
     }
 

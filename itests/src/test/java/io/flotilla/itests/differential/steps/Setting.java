@@ -3,6 +3,7 @@ package io.flotilla.itests.differential.steps;
 import io.flotilla.itests.differential.client.Dice;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -108,6 +109,18 @@ record Setting(String name, String value) {
                 new Setting("no.such.setting", "1"),
                 new Setting("retention.ms", "abc"),
                 new Setting("retention.ms", null));
+    }
+
+    static Stream<Setting> allValues(String name) {
+        return Stream.concat(NUMBERS.stream(), WORDS.stream()).map(value -> new Setting(name, value));
+    }
+
+    static Stream<Setting> someValues(String name) {
+        return Stream.of(null, "", "delete", "0:1", "5000", "-3").map(value -> new Setting(name, value));
+    }
+
+    boolean hasOddList() {
+        return value != null && (value.isBlank() || value.endsWith(",") || value.equals("delete,delete"));
     }
 
     static List<String> names(byte resourceType) {

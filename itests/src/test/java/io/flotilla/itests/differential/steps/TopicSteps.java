@@ -125,6 +125,7 @@ public final class TopicSteps implements Family {
                                     : dice.some(() -> new CreatePartitionsRequestData.CreatePartitionsAssignment()
                                             .setBrokerIds(replicas(dice))));
         }));
+        client.condition(request.topics().stream().anyMatch(topic -> topic.count() > 10_000), "over 10,000 partitions");
         var response = client.anyUser().send(request, CreatePartitionsResponseData.class);
         if (!request.validateOnly()) {
             topics.refresh(response.results().stream()
