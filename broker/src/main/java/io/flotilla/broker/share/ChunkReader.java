@@ -51,11 +51,15 @@ final class ChunkReader {
         return committedOnly ? replica.lastStableOffset() : replica.highWatermark();
     }
 
-    /** Returns a chunk that holds a readable offset, valid until the next call. If there is none yet, {@link #obstacle} says why. */
+    /**
+     * Returns a chunk that holds a readable offset, valid until the next call. If there is none yet, {@link #obstacle} says why.
+     *
+     * @param firstNew the first offset that was never delivered; those before it may be finished or locked
+     */
     @Nullable
-    Chunk get(long offset, Demand demand, boolean committedOnly) {
+    Chunk get(long offset, long firstNew, Demand demand, boolean committedOnly) {
         usedSinceTick = true;
-        if (chunk != null && (readCommitted != committedOnly || !serves(chunk, offset, demand))) {
+        if (chunk != null && (readCommitted != committedOnly || !serves(chunk, offset, firstNew, demand))) {
             drop();
         }
         if (chunk == null && !reading && failure == null) {
@@ -73,12 +77,12 @@ final class ChunkReader {
         return failure == ErrorCode.NONE ? Acquired.Later.WAITING : new Acquired.Failed(failure);
     }
 
-    private boolean serves(Chunk candidate, long offset, Demand demand) {
+    private boolean serves(Chunk candidate, long offset, long firstNew, Demand demand) {
         return candidate.holds(offset)
                 && (fresh
                         || full
                         || candidate.end() >= readableEnd(readCommitted)
-                        || (candidate.end() - offset >= demand.maxRecords()
+                        || (candidate.end() - Math.max(offset, firstNew) >= demand.maxRecords()
                                 && candidate.bytesFrom(offset) >= demand.minBytes()));
     }
 

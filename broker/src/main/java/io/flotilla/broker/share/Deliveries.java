@@ -70,7 +70,7 @@ final class Deliveries {
         }
         while (hasAcquirable(config)) {
             long offset = window.nextAcquirable();
-            Chunk chunk = reader.get(offset, demand, config.readCommitted());
+            Chunk chunk = reader.get(offset, window.end(), demand, config.readCommitted());
             if (chunk == null) {
                 return reader.obstacle();
             }

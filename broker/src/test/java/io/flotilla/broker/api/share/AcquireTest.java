@@ -46,6 +46,19 @@ final class AcquireTest extends ShareFixture {
         assertThat(new Member().fetch()).containsExactly("10-19#1");
     }
 
+    @Test
+    void finishedRecordsDoNotCountTowardsAFetch() {
+        produce(3);
+        Member member = new Member();
+        assertThat(member.fetch()).containsExactly("0-2#1");
+        member.acknowledge(0, 0, RELEASE);
+        member.acknowledge(1, 2, ACCEPT);
+        produce(2);
+
+        member.maxRecords = 3;
+        assertThat(member.fetch()).containsExactly("0-0#2", "3-4#1");
+    }
+
     /** KAFKA-18494. */
     @Test
     void gapsInTheStoredStateAreDeliveredBeforeTheStartPassesThem() {
