@@ -85,9 +85,11 @@ final class Comparison {
         } else if (kafka.isObject() && flotilla.isObject()) {
             compareObjects(path.isEmpty() ? "" : path + ".", kafka, flotilla, error);
         } else if (kafka.isArray() && flotilla.isArray()) {
-            boolean inRecords = path.contains(".records");
-            Map<String, JsonNode> theirs = byKey(inRecords ? kafka : regrouped(kafka));
-            Map<String, JsonNode> ours = byKey(inRecords ? flotilla : regrouped(flotilla));
+            // A listed difference can make two answers for one share group equal on only one broker.
+            boolean asIs = path.contains(".records")
+                    || (exchange.api() == ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS && path.equals("groups"));
+            Map<String, JsonNode> theirs = byKey(asIs ? kafka : regrouped(kafka));
+            Map<String, JsonNode> ours = byKey(asIs ? flotilla : regrouped(flotilla));
             Set<String> keys = new LinkedHashSet<>(theirs.keySet());
             keys.addAll(ours.keySet());
             JsonNode absent = MissingNode.getInstance();

@@ -48,7 +48,7 @@ final class Episode implements AutoCloseable {
                     ours.size() > shared ? answer : "absent",
                     "NONE"));
         }
-        return new Outcome(theirs.subList(0, shared), ours.subList(0, shared), differences, false);
+        return new Outcome(theirs.subList(0, shared), ours.subList(0, shared), differences, kafka.hasDiverged());
     }
 
     private boolean wasPlayed(Family family) {
@@ -72,7 +72,7 @@ final class Episode implements AutoCloseable {
     /**
      * The exchanges that a step compared, pair by pair.
      *
-     * @param cutShort whether further requests followed, in which the brokers may have done different things
+     * @param diverged whether the brokers may have done different things that no exchange shows
      */
-    record Outcome(List<Exchange> kafka, List<Exchange> flotilla, List<Difference> differences, boolean cutShort) {}
+    record Outcome(List<Exchange> kafka, List<Exchange> flotilla, List<Difference> differences, boolean diverged) {}
 }

@@ -55,7 +55,7 @@ final class Search {
 
     /** Returns whether the brokers may have done different things. */
     private boolean judge(long seed, Episode episode, Outcome outcome) {
-        boolean split = outcome.cutShort();
+        boolean split = outcome.diverged();
         for (Difference difference : outcome.differences()) {
             boolean listed = allowed.allow(difference);
             if (!listed) {

@@ -44,6 +44,7 @@ public final class Client implements AutoCloseable {
     private final List<Pending> transcript = new ArrayList<>();
     private final Set<String> conditions = new TreeSet<>();
     private long stepSeed;
+    private boolean diverged;
     private Dice dice = new Dice(0);
     private String connection = ADMIN;
 
@@ -142,6 +143,15 @@ public final class Client implements AutoCloseable {
         if (holds) {
             conditions.add(words);
         }
+    }
+
+    /** Ends the episode after this step, because a listed difference may leave the brokers in different states without an error. */
+    public void divergeIf(boolean holds) {
+        diverged |= holds;
+    }
+
+    public boolean hasDiverged() {
+        return diverged;
     }
 
     /** Marks the step's further requests if the list has an element twice. */

@@ -139,7 +139,6 @@ final class ShareSteps {
 
     /** Kafka never answers about a partition that a topic lacks. A null {@code topic} draws some. */
     static void describeOffsets(Client client, List<Group> groups, String topic) {
-        client.conditionOnRepeats(Groups.ids(groups), "a group twice");
         Dice dice = client.dice();
         var request = new DescribeShareGroupOffsetsRequestData();
         for (Group group : groups) {

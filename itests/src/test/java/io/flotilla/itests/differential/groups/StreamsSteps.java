@@ -217,6 +217,7 @@ final class StreamsSteps {
         client.condition(movesState(group, addsCompany), MOVES_STATE);
         boolean shared = addsCompany || group.members.size() > 1;
         client.condition(group.instanceRefused, INSTANCE_REFUSED);
+        client.divergeIf(group.instanceRefused);
         var answer = client.anyUser()
                 .start(request, client.version(ApiKeys.STREAMS_GROUP_HEARTBEAT))
                 .masking(shared ? Masks.without(TASKS) : Masks.without())

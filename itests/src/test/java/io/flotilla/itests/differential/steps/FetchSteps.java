@@ -209,9 +209,8 @@ public final class FetchSteps implements Family {
         boolean largest = request.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(partition -> partition.timestamp() == -3);
-        client.condition(
-                largest && client.state(Deletions.class, Deletions::new).any,
-                "the largest timestamp after DeleteRecords");
+        client.condition(largest, "the largest timestamp");
+        client.condition(client.state(Deletions.class, Deletions::new).any, "after DeleteRecords");
         client.anyUser().send(request);
     }
 

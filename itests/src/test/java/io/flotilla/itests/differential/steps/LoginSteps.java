@@ -34,6 +34,10 @@ public final class LoginSteps implements Family {
     /** Every user's salted password, for both mechanisms and any iterations. A client needs no more than that to log in. */
     private static final byte SECRET = 42;
 
+    private static final class Changes {
+        boolean mixed;
+    }
+
     @Override
     public String name() {
         return "logins";
@@ -102,6 +106,8 @@ public final class LoginSteps implements Family {
             }
         }
         client.conditionOnRepeats(users, "a user twice");
+        client.state(Changes.class, Changes::new).mixed |=
+                !request.deletions().isEmpty() && !request.upsertions().isEmpty();
         client.anyUser().send(request);
         client.settle();
     }
@@ -109,6 +115,7 @@ public final class LoginSteps implements Family {
     private static void describe(Client client) {
         Dice dice = client.dice();
         var users = dice.some(() -> new DescribeUserScramCredentialsRequestData.UserName().setName(user(client)));
+        client.condition(client.state(Changes.class, Changes::new).mixed, "after one request deleted and added");
         // Kafka never answers a null list that it denies.
         boolean all = dice.chance(15);
         (all ? client : client.anyUser())
