@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -32,6 +33,7 @@ class SeedsTest {
     @ParameterizedTest
     @MethodSource("regressions")
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("full")
     void seedsThatFoundSomethingPass(SimOptions options, String found) {
         SimResult result = Simulation.run(options);
         assertThat(result.passed())

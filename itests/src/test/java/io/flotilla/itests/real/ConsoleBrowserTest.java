@@ -117,6 +117,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    @Tag("full")
     void seeksAGroupAfterAPreviewAndDeletesIt() throws Exception {
         TopicPartition partition = topicWithGroup("invoices", "billing");
         browser.open(console + "/groups");
@@ -173,6 +174,7 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    @Tag("full")
     void aUserWithFewRightsSeesOnlyThose() throws Exception {
         topicWithGroup("weather", "forecast");
         topicWithGroup("salaries", "payroll");
@@ -249,6 +251,7 @@ class ConsoleBrowserTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("full")
     void showsThatABrokerIsDownAndWhatIsLeft() throws Exception {
         try (Admin admin = clients.admin()) {
             Map<Integer, List<Integer>> replicas = Map.of(0, List.of(1), 1, List.of(3));

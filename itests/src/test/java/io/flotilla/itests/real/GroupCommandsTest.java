@@ -52,6 +52,7 @@ final class GroupCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
+    @Tag("full")
     void aGroupIsChangedOnlyOnceItsMembersHaveLeft(String type) {
         String name = "cli-busy-" + type;
         createWithRecords(name);

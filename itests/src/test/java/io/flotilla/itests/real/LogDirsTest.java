@@ -189,6 +189,7 @@ final class LogDirsTest {
     }
 
     @Test
+    @Tag("full")
     void aDirectoryThatFailsTakesOnlyItsReplicasWithIt() throws Exception {
         clients.createTopic("spread", PARTITIONS);
         for (int partition = 0; partition < PARTITIONS; partition++) {

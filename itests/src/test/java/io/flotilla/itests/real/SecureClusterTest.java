@@ -37,6 +37,7 @@ class SecureClusterTest {
     }
 
     @Test
+    @Tag("full")
     void oneFlagSecuresACluster() throws Exception {
         assumeTrue(Command.of("kcat", "-V").works(), "kcat is not installed; on Debian: apt-get install kcat");
         assertThat(start("--secure --brokers 1 --set num.partitions=2")).contains("FLOTILLA_COMMAND_CONFIG");

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 final class TransactionToolsTest {
     @Test
+    @Tag("full")
     void kafkaTransactionsListsDescribesAndAborts(Clients clients) throws Exception {
         String name = "txn-kafka-tool";
         clients.createTopic(name, 1);
