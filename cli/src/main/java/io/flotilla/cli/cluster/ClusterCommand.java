@@ -26,10 +26,12 @@ import picocli.CommandLine.Spec;
 /** {@code flotilla cluster}: commands for a whole cluster, and for the processes of one on this machine. */
 @Command(
         name = "cluster",
-        description = "Check, configure and rebalance a cluster; run one on this machine, for development and tests.",
+        description =
+                "Check, test, configure and rebalance a cluster; run one on this machine, for development and tests.",
         subcommands = {
             ClusterStartCommand.class,
             HealthCommand.class,
+            TestCommand.class,
             RebalanceCommand.class,
             ClusterConfigCommand.class
         },
@@ -54,7 +56,7 @@ public final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Say what to do: start, stop, status, pids, health, rebalance or config.");
+                spec.commandLine(), "Say what to do: start, stop, status, pids, health, test, rebalance or config.");
     }
 
     @Command(

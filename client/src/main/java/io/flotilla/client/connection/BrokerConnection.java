@@ -190,6 +190,13 @@ public final class BrokerConnection implements AutoCloseable {
         return callClipped(request, responseType, timeoutMs, Integer.MAX_VALUE);
     }
 
+    /** Like {@link #call}, but in no version above {@code maxVersion}. */
+    public <R extends ApiMessage> R callUpTo(int maxVersion, ApiMessage request, Class<R> responseType, int timeoutMs) {
+        ApiKey api = apiOf(request);
+        short version = (short) Math.min(versionOf(api), maxVersion);
+        return responseType.cast(read(api, exchange(request, version, timeoutMs, Integer.MAX_VALUE), version));
+    }
+
     /** Like {@link #call}, but reads a response of more than {@code maxBytes} as a {@link ClippedFrame}, and then closes. */
     <R extends ApiMessage> R callClipped(ApiMessage request, Class<R> responseType, int timeoutMs, int maxBytes) {
         ApiKey api = apiOf(request);

@@ -15,6 +15,7 @@ import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class KafkaClient implements AutoCloseable {
     private final Map<Integer, BrokerConnection> connections = new TreeMap<>();
     private long timeoutMs;
     private BrokerConnection any;
+    private int switches;
 
     private KafkaClient(
             List<HostPort> bootstrap, ClientProfile profile, long timeoutMs, Predicate<ClientException> patience) {
@@ -376,12 +378,21 @@ public final class KafkaClient implements AutoCloseable {
         });
     }
 
+    /** Sends the next request for any broker to another one, since this one may have stale metadata. */
+    public void switchBroker() {
+        if (any != null) {
+            any.close();
+        }
+        switches++;
+    }
+
     private BrokerConnection anyConnection() {
         if (any != null && any.isOpen()) {
             return any;
         }
         List<HostPort> candidates = new ArrayList<>(bootstrap);
         candidates.addAll(addresses.values());
+        Collections.rotate(candidates, -switches);
         Set<String> failures = new LinkedHashSet<>();
         for (HostPort address : candidates) {
             try {

@@ -1,0 +1,106 @@
+package io.flotilla.client.clustertest;
+
+import io.flotilla.check.live.Ledger;
+import io.flotilla.check.live.Stamp;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.clustertest.Writer.Identity;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Sends one producer's batches to one partition, one at a time and with {@code acks=all}. For one thread. */
+final class PartitionSender {
+    /** Later versions mean the second transaction protocol, which a cluster may have turned off. */
+    private static final int MAX_VERSION = 11;
+
+    private final Ledger ledger;
+    private final TopicPartition partition;
+    private final @Nullable String transactionalId;
+    private int leader = -1;
+    private Identity identity = Identity.NONE;
+    /** The producer's next sequence number, which starts at 0 with each identity. */
+    private int sequence;
+
+    PartitionSender(Ledger ledger, @Nullable String transactionalId) {
+        this.ledger = ledger;
+        this.partition = new TopicPartition(
+                ledger.partition().topic(), ledger.partition().number());
+        this.transactionalId = transactionalId;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    /** Makes one attempt to write the records that follow the acknowledged ones. Repeating it writes nothing twice. */
+    void send(KafkaClient kafka, Identity producer, int records, long transaction, boolean doomed) {
+        if (!producer.equals(identity)) {
+            identity = producer;
+            sequence = 0;
+        }
+        ByteBuf batch = batch(records, transaction, doomed);
+        try {
+            produce(kafka, batch);
+            sequence = RecordBatch.addToSequence(sequence, records);
+        } catch (ClientException e) {
+            leader = -1;
+            throw e;
+        } finally {
+            batch.release();
+        }
+    }
+
+    private ByteBuf batch(int records, long transaction, boolean doomed) {
+        try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            builder.producer(identity.id(), identity.epoch(), sequence);
+            if (transactionalId != null) {
+                builder.transactional();
+            }
+            long first = ledger.acknowledged();
+            for (int i = 0; i < records; i++) {
+                builder.append(System.currentTimeMillis(), null, new Stamp(first + i, transaction, doomed).text());
+            }
+            return builder.build();
+        }
+    }
+
+    private void produce(KafkaClient kafka, ByteBuf batch) {
+        String doing = "writing to " + partition;
+        if (leader < 0) {
+            leader = new TopicDirectory(
+                            kafka.metadata(List.of(partition.topic()), false).topics())
+                    .leader(partition);
+        }
+        if (leader < 0) {
+            throw ClientException.of(ErrorCode.LEADER_NOT_AVAILABLE, doing, "it has no leader");
+        }
+        ProduceRequest request = ProduceRequest.builder()
+                .transactionalId(transactionalId)
+                .acks((short) -1)
+                .timeoutMs(Worker.TIMEOUT_MS)
+                .topicData(List.of(ProduceRequest.Topic.builder()
+                        .name(partition.topic())
+                        .partitionData(List.of(new ProduceRequest.Partition(partition.partition(), batch)))
+                        .build()))
+                .build();
+        ProduceResponse.Partition answer = kafka.connection(leader)
+                .callUpTo(MAX_VERSION, request, ProduceResponse.class, Worker.TIMEOUT_MS)
+                .responses()
+                .get(0)
+                .partitionResponses()
+                .get(0);
+        if (answer.errorCode() != ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code()) {
+            kafka.check(answer.errorCode(), doing, answer.errorMessage(), Operation.WRITE.onTopic(partition.topic()));
+        }
+    }
+}
