@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
             "",
             "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory, one system at a time."
                     + " Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about 45 minutes on two cores. It needs a source checkout, and kcat for highest_rate."
+                    + " takes about an hour on two cores. It needs a source checkout, and kcat for highest_rate."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})

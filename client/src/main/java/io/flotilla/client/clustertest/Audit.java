@@ -67,10 +67,13 @@ final class Audit {
     }
 
     private void conclude(TopicPartition partition, Ledger ledger) {
-        // A follower that ends early may only be behind.
-        readers.replica(partition, placement.leader(partition))
-                .filter(Replica::isAtEnd)
-                .ifPresent(leader -> leader.reading.reachedEnd());
+        // A follower that ends early may only be behind, and so may a leader that does not know its successor.
+        if (placement.replicas(partition).stream()
+                .noneMatch(broker -> whole(partition, ledger, broker).isPresent())) {
+            readers.replica(partition, placement.leader(partition))
+                    .filter(Replica::isAtEnd)
+                    .ifPresent(leader -> leader.reading.reachedEnd());
+        }
         Map<Integer, Long> digests = new TreeMap<>();
         List<String> unread = new ArrayList<>();
         for (int broker : placement.replicas(partition)) {

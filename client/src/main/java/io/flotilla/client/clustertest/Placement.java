@@ -13,9 +13,12 @@ import java.util.stream.Collectors;
 /** Follows where the replicas and leaders are. Any thread may ask. */
 final class Placement extends Worker {
     private static final long INTERVAL_MS = 500;
+    /** A broker with stale metadata causes no error. */
+    private static final int ANSWERS_PER_BROKER = 10;
 
     private final List<String> topics;
     private final Map<TopicPartition, MetadataResponse.Partition> partitions = new ConcurrentHashMap<>();
+    private long answers;
 
     Placement(Supplier<KafkaClient> connections, List<String> topics) {
         super(connections);
@@ -34,6 +37,9 @@ final class Placement extends Worker {
             }
         }
         succeeded();
+        if (++answers % ANSWERS_PER_BROKER == 0) {
+            kafka.switchBroker();
+        }
         KafkaClient.pause(INTERVAL_MS);
     }
 

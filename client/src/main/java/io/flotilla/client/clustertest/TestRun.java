@@ -204,7 +204,7 @@ public final class TestRun {
         }
         if (nowMs >= nextReportMs) {
             nextReportMs = nowMs + REPORT_MS;
-            failures(workers());
+            workers().forEach(Worker::rethrowCrash);
             listener.progress(phase, fraction, verdict(List.of(), List.of()));
         }
     }

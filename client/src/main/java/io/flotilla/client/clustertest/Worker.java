@@ -89,12 +89,16 @@ abstract class Worker {
         failure = null;
     }
 
-    /** Returns the first error since the last success. Throws what ended the thread unexpectedly. Any thread. */
+    /** Returns the first error since the last success. Any thread. */
     final @Nullable ClientException failure() {
+        return failure;
+    }
+
+    /** Throws what ended the thread unexpectedly, so that a missing client cannot pass for a verdict. Any thread. */
+    final void rethrowCrash() {
         if (crash != null) {
             throw new IllegalStateException(thread.getName() + " crashed: " + crash, crash);
         }
-        return failure;
     }
 
     /** Lets the worker finish what it has begun. */
