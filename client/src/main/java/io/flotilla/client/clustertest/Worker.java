@@ -2,6 +2,7 @@ package io.flotilla.client.clustertest;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,11 @@ abstract class Worker {
             }
             step(client);
         } catch (ClientException e) {
+            if (e.error() == ErrorCode.CONCURRENT_TRANSACTIONS) {
+                // Kafka's usual answer while it writes the last transaction's markers; it would hide a real cause.
+                KafkaClient.pause(BACKOFF_MS);
+                return;
+            }
             if (failure == null) {
                 failure = e;
                 switchAtMs = nowMs() + SWITCH_BROKER_MS;

@@ -144,10 +144,11 @@ class DifferentialTest {
 
         search.play(1, Step.draw(1, families, 100), 100, Endpoint.guest(0));
 
-        assertThat(search.distinct()).isOne();
-        assertThat(search.confirm(60)).singleElement().satisfies(finding -> {
+        // Requests with different marks give a finding each.
+        assertThat(search.confirm(60)).isNotEmpty().allSatisfy(finding -> {
             assertThat(finding.difference().signature())
-                    .isEqualTo("CreateTopics topics.errorCode: TOPIC_ALREADY_EXISTS, not INVALID_REQUEST");
+                    .startsWith("CreateTopics")
+                    .endsWith("topics.errorCode: TOPIC_ALREADY_EXISTS, not INVALID_REQUEST");
             assertThat(finding.steps()).hasSizeLessThanOrEqualTo(2);
         });
     }
