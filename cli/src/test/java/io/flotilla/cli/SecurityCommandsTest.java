@@ -134,6 +134,7 @@ class SecurityCommandsTest extends CommandFixture {
                 .contains("`flotilla acl create --user eve --operation WRITE --topic sales`")
                 .doesNotContain("producer id");
         fails("User:eve lacks READ on group g", "consume sales --group g", eve);
+        fails("--operation all --prefixed --topic flotilla-test- --group", "cluster test", eve);
         prints("PARTITION", "topic describe sales", eve);
         assertThat(err()).contains("the settings are left out");
         grantWhatIsMissing("DESCRIBE_CONFIGS on topic sales", "topic describe sales --settings", eve);

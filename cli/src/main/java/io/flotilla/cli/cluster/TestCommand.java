@@ -5,6 +5,7 @@ import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.ProgressLine;
 import io.flotilla.cli.output.Terminal;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.clustertest.TestPlan;
 import io.flotilla.client.clustertest.TestRun;
 import io.flotilla.client.clustertest.TestRun.Phase;
@@ -126,6 +127,8 @@ final class TestCommand implements Callable<Integer> {
             Verdict verdict;
             try (progress) {
                 verdict = run.run();
+            } catch (ClientException e) {
+                throw e.isDenial() ? denied(e) : e;
             }
             print(plan, verdict);
             exitCode.complete(verdict.passed() ? 0 : 1);
@@ -134,6 +137,13 @@ final class TestCommand implements Callable<Integer> {
             exitCode.cancel(false);
             removeHook(onInterrupt);
         }
+    }
+
+    /** The usual advice names one resource, and the next run has other names. */
+    private ClientException denied(ClientException denial) {
+        return ClientException.fatal(
+                "not authorized (%s); the test needs all rights on its prefix: `flotilla acl create --user NAME --operation all --prefixed --topic %2$s --group %2$s --transactional-id %2$s`"
+                        .formatted(denial.error(), prefix));
     }
 
     private static void removeHook(Thread hook) {
