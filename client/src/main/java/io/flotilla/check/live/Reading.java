@@ -34,7 +34,7 @@ public final class Reading implements AutoCloseable {
     /** Checks the reader's next record. */
     public void accept(long offset, String value) {
         Stamp stamp = Stamp.parse(value).orElse(null);
-        synchronized (ledger) {
+        ledger.update(() -> {
             if (stamp == null || (stamp.transaction() == 0 && !ledger.wasOffered(stamp))) {
                 count(Kind.INVENTED_RECORD, "a record that nobody wrote", offset);
             } else if (ledger.wasAborted(stamp) || !ledger.wasOffered(stamp)) {
@@ -42,7 +42,7 @@ public final class Reading implements AutoCloseable {
             } else {
                 accept(offset, stamp.sequence());
             }
-        }
+        });
     }
 
     private void accept(long offset, long sequence) {
@@ -94,23 +94,17 @@ public final class Reading implements AutoCloseable {
 
     /** The reader has reached the end of the log, so acknowledged records that it has not seen are lost. */
     public void reachedEnd() {
-        synchronized (ledger) {
-            skipTo(ledger.acknowledged());
-        }
+        ledger.update(() -> skipTo(ledger.acknowledged()));
     }
 
     /** The sequence after the highest that has come. */
     public long next() {
-        synchronized (ledger) {
-            return next;
-        }
+        return ledger.query(() -> next);
     }
 
     /** Equal for readers that got the same records at the same offsets, if both started after the last acknowledgement. */
     public long digest() {
-        synchronized (ledger) {
-            return digest;
-        }
+        return ledger.query(() -> digest);
     }
 
     /** The caller holds the ledger's lock. */
