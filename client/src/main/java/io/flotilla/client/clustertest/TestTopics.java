@@ -14,6 +14,9 @@ import java.util.function.Supplier;
 
 /** Creates a run's topics, and deletes only what it has created. For one thread. */
 final class TestTopics {
+    private static final long GROUP_EMPTY_MS = 30_000;
+    private static final long RETRY_MS = 250;
+
     private final Supplier<KafkaClient> connections;
     private final TestPlan plan;
     private final List<String> created = new ArrayList<>();
@@ -39,9 +42,25 @@ final class TestTopics {
     /** Deletes the topics and the group, and warns of what stays. */
     void delete(Consumer<String> warnings) {
         if (created.size() == plan.topics().size()) {
-            attempt("group", plan.name(), kafka -> new Groups(kafka).delete(plan.name()), warnings);
+            attempt("group", plan.name(), this::deleteGroup, warnings);
         }
         created.forEach(topic -> attempt("topic", topic, kafka -> new Topics(kafka).delete(topic), warnings));
+    }
+
+    /** A member that could not leave stays until its session ends. */
+    private void deleteGroup(KafkaClient kafka) {
+        long deadlineMs = Worker.nowMs() + GROUP_EMPTY_MS;
+        while (true) {
+            try {
+                new Groups(kafka).delete(plan.name());
+                return;
+            } catch (ClientException e) {
+                if (e.error() != ErrorCode.NON_EMPTY_GROUP || Worker.nowMs() > deadlineMs) {
+                    throw e;
+                }
+                KafkaClient.pause(RETRY_MS);
+            }
+        }
     }
 
     private void attempt(String noun, String name, Consumer<KafkaClient> deletion, Consumer<String> warnings) {
