@@ -11,7 +11,10 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Orders the disk work of opening replicas, and hands it to the blocking pool a few tasks at a time. Thousands of tasks in the pool's
- * own queue would hold up reads, those of the cluster metadata too, until the last replica is open. Thread-safe.
+ * own queue would hold up reads, those of the cluster metadata too, until the last replica is open.
+ *
+ * <p>A task keeps its place until its replica's event loop has caught up with it. Opening thus pauses while a loop is behind, and does not
+ * take the processors from the loop's heartbeats and elections. Thread-safe.
  */
 @NullMarked
 final class OpeningQueue {
@@ -34,7 +37,7 @@ final class OpeningQueue {
         }
     }
 
-    private record Task(Priority priority, long number, Runnable work) {}
+    private record Task(Priority priority, long number, Executor loop, Runnable work) {}
 
     private final Executor pool;
     private final int threads;
@@ -51,10 +54,14 @@ final class OpeningQueue {
         this.threads = threads;
     }
 
-    /** Runs tasks after those of a higher priority, and otherwise in their order. */
-    Executor at(Priority priority) {
+    /**
+     * Runs tasks after those of a higher priority, and otherwise in their order.
+     *
+     * @param loop the one that takes the tasks' results
+     */
+    Executor at(Priority priority, Executor loop) {
         return work -> {
-            waiting.add(new Task(priority, numbers.getAndIncrement(), work));
+            waiting.add(new Task(priority, numbers.getAndIncrement(), loop, work));
             if (unfinished.incrementAndGet() <= threads) {
                 pool.execute(this::runNext);
             }
@@ -62,12 +69,17 @@ final class OpeningQueue {
     }
 
     private void runNext() {
+        Task task = waiting.remove();
         try {
-            waiting.remove().work().run();
+            task.work().run();
         } finally {
-            if (unfinished.decrementAndGet() >= threads) {
-                pool.execute(this::runNext);
-            }
+            task.loop().execute(this::finished);
+        }
+    }
+
+    private void finished() {
+        if (unfinished.decrementAndGet() >= threads) {
+            pool.execute(this::runNext);
         }
     }
 }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PartitionWalk {
-    /** Partitions and topics that one task visits. */
-    static final int SLICE = 256;
+    /** Partitions and topics that one task visits. Few, because a visit takes milliseconds before the JIT has compiled it. */
+    static final int SLICE = 32;
 
     /** What a round does with one topic: {@code step} gets the numbers from 0 to {@code partitions - 1}. */
     record Visit(int partitions, IntConsumer step) {

@@ -140,7 +140,7 @@ public final class ReplicaOpener {
             List<ReplicaListener> listeners,
             OpeningOwner owner) {
         Shard shard = shards.shardOf(id);
-        Executor blocking = queue.at(priority);
+        Executor blocking = queue.at(priority, shard.loop());
         progress.begin();
         RepairBeforeOpening opening = new RepairBeforeOpening(
                 logId, directory, () -> openLog(logId, directory, terms, config), peers, blocking, shard.loop(), owner);

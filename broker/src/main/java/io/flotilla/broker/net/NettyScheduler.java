@@ -7,13 +7,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +33,6 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyScheduler.class);
     private static final long SHUTDOWN_SECONDS = 5;
     private static final long IDLE_SECONDS = 30;
-    /**
-     * How long a loop works on its tasks before it looks at its sockets again. Netty's second is most of an election timeout: clients that
-     * all ask for much at once would keep the loop from answering heartbeats, and the broker would be taken for dead.
-     */
-    private static final long TASKS_MS = 20;
 
     /** A log directory runs four reads at a time, and its upkeep and removals. */
     private static final int MAX_DISK_THREADS = 6;
@@ -101,8 +94,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
 
         @Override
         protected IoEventLoop newChild(Executor executor, IoHandlerFactory ioHandler, Object... nothing) {
-            return new SingleThreadIoEventLoop(
-                    this, executor, ioHandler, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MS);
+            return new FairEventLoop(this, executor, ioHandler);
         }
     }
 

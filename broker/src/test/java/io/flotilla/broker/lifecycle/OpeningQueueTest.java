@@ -8,6 +8,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class OpeningQueueTest {
@@ -17,15 +19,30 @@ class OpeningQueueTest {
         OpeningQueue queue = new OpeningQueue(pool::add, 2);
         List<String> done = new ArrayList<>();
         for (List<Integer> replicas : List.of(List.of(2, 3, 1), List.of(3, 1, 2), List.of(1, 2, 3))) {
-            queue.at(Priority.of(1, Assignment.original(replicas, 0), false))
+            queue.at(Priority.of(1, Assignment.original(replicas, 0), false), Runnable::run)
                     .execute(() -> done.add(replicas.toString()));
         }
-        queue.at(Priority.INTERNAL).execute(() -> done.add("internal"));
+        queue.at(Priority.INTERNAL, Runnable::run).execute(() -> done.add("internal"));
         pool.add(() -> done.add("read"));
 
         while (!pool.isEmpty()) {
             pool.remove().run();
         }
         assertThat(done).containsExactly("internal", "[3, 1, 2]", "read", "[1, 2, 3]", "[2, 3, 1]");
+    }
+
+    @Test
+    void openingPausesWhileTheLoopIsBehind() {
+        Queue<Runnable> loop = new ArrayDeque<>();
+        Executor opening = new OpeningQueue(Runnable::run, 2).at(Priority.SPARE, loop::add);
+        List<Integer> opened = new ArrayList<>();
+        IntStream.range(0, 1_000).forEach(number -> opening.execute(() -> opened.add(number)));
+        assertThat(opened).containsExactly(0, 1);
+
+        while (!loop.isEmpty()) {
+            assertThat(loop).hasSizeLessThan(3);
+            loop.remove().run();
+        }
+        assertThat(opened).hasSize(1_000);
     }
 }
