@@ -1,6 +1,7 @@
 package io.flotilla.broker.lifecycle;
 
 import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.log.loop.LazyExecutor;
 import java.util.Comparator;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.NullMarked;
  * Orders the disk work of opening replicas, and hands it to the blocking pool a few tasks at a time. Thousands of tasks in the pool's
  * own queue would hold up reads, those of the cluster metadata too, until the last replica is open.
  *
- * <p>A task keeps its place until its replica's event loop has caught up with it. Opening thus pauses while a loop is behind, and does not
- * take the processors from the loop's heartbeats and elections. Thread-safe.
+ * <p>After each turn, a thread waits until the event loop has caught up with it. Opening thus pauses while a loop is behind, and does not
+ * take the processors from the loop's heartbeats and elections. A turn is one task, or several while many wait: the loop then takes their
+ * results together, and their elections share frames and syncs. Thread-safe.
  */
 @NullMarked
 final class OpeningQueue {
@@ -39,8 +41,14 @@ final class OpeningQueue {
 
     private record Task(Priority priority, long number, Executor loop, Runnable work) {}
 
+    static final int TASKS_PER_TURN = 16;
+
     private final Executor pool;
     private final int threads;
+
+    /** With more unfinished tasks than this, turns are long. */
+    private final int backlog;
+
     private final Queue<Task> waiting =
             new PriorityBlockingQueue<>(16, Comparator.comparing(Task::priority).thenComparingLong(Task::number));
     private final AtomicLong numbers = new AtomicLong();
@@ -52,6 +60,7 @@ final class OpeningQueue {
     OpeningQueue(Executor pool, int threads) {
         this.pool = pool;
         this.threads = threads;
+        this.backlog = threads * TASKS_PER_TURN;
     }
 
     /**
@@ -68,13 +77,27 @@ final class OpeningQueue {
         };
     }
 
+    /** For the results of tasks. While many tasks wait, only the end of a turn wakes the loop. */
+    Executor resultsTo(Executor loop) {
+        return result -> LazyExecutor.submit(loop, result, () -> unfinished.get() <= backlog);
+    }
+
     private void runNext() {
         Task task = waiting.remove();
         try {
             task.work().run();
+            for (int count = 1; count < TASKS_PER_TURN && claimNext(); count++) {
+                task = waiting.remove();
+                task.work().run();
+            }
         } finally {
             task.loop().execute(this::finished);
         }
+    }
+
+    /** Counts a task as finished if there is a backlog, from which the caller must then take the next. */
+    private boolean claimNext() {
+        return unfinished.getAndUpdate(count -> count > backlog ? count - 1 : count) > backlog;
     }
 
     private void finished() {

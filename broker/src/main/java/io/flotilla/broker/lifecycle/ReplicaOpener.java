@@ -153,7 +153,7 @@ public final class ReplicaOpener {
                             progress.recovered(opened.report());
                             return join(id, logId, directory, shard, opened.log(), terms, config, listeners);
                         },
-                        shard.loop())
+                        queue.resultsTo(shard.loop()))
                 .whenComplete((replica, failure) -> progress.end());
     }
 

@@ -39,6 +39,9 @@ class OpeningQueueTest {
         IntStream.range(0, 1_000).forEach(number -> opening.execute(() -> opened.add(number)));
         assertThat(opened).containsExactly(0, 1);
 
+        loop.remove().run();
+        assertThat(opened).hasSize(2 + OpeningQueue.TASKS_PER_TURN);
+
         while (!loop.isEmpty()) {
             assertThat(loop).hasSizeLessThan(3);
             loop.remove().run();
