@@ -37,7 +37,7 @@ import java.util.function.Predicate;
  * losing sight of this broker, follow a leader that is gone. Used on the shard's loop only.
  */
 public final class GroupHost {
-    private static final byte OPEN = 1;
+    static final byte OPEN = 1;
     private static final byte OPEN_TOO = 2;
     private static final byte CLOSED = 3;
 
@@ -72,6 +72,7 @@ public final class GroupHost {
     private final Set<Integer> nodesUp = new TreeSet<>();
     private final LearnerThrottle learnerThrottle = new LearnerThrottle(() -> this.onBusy.run());
     private final LinkThrottle linkThrottle;
+    private final OpenGroupsNotices openNotices;
     private Runnable onBusy = () -> {};
 
     /** What is to be sent to followers that no commit waits for. */
@@ -91,6 +92,7 @@ public final class GroupHost {
     public GroupHost(int nodeId, Outbox outbox, Executor loop, ByteBufAllocator allocator, LongSupplier nanoTime) {
         this.nodeId = nodeId;
         this.outbox = outbox;
+        this.openNotices = new OpenGroupsNotices(outbox);
         this.linkThrottle = new LinkThrottle(outbox::pendingBytes, nanoTime, () -> this.onBusy.run());
         this.loop = loop;
         this.allocator = allocator;
@@ -129,7 +131,10 @@ public final class GroupHost {
         tellDown(node, Integer.MAX_VALUE);
         nodesUp.add(node);
         sendGroups(node, CLOSED, List.copyOf(closed));
-        sendGroups(node, OPEN, List.copyOf(groups.keySet()));
+        openNotices.start(node, groupsByUrgency());
+        if (!openNotices.isEmpty()) {
+            onBusy.run();
+        }
     }
 
     /**
@@ -139,13 +144,19 @@ public final class GroupHost {
     public void nodeDown(int node) {
         if (nodesUp.remove(node)) {
             progress.remove(node);
-            Deque<RaftGroup> queue = new ArrayDeque<>(groups.size());
-            List<RaftGroup> idle = new ArrayList<>();
-            groups.values().forEach(group -> (group.options().internal() || group.isInUse() ? queue : idle).add(group));
-            queue.addAll(idle);
-            untold.put(node, queue);
+            openNotices.cancel(node);
+            untold.put(node, groupsByUrgency());
             tellDown(node, GROUPS_PER_TASK);
         }
+    }
+
+    /** All groups, and first those that clients are likely to wait for. */
+    private Deque<RaftGroup> groupsByUrgency() {
+        Deque<RaftGroup> queue = new ArrayDeque<>(groups.size());
+        List<RaftGroup> idle = new ArrayList<>();
+        groups.values().forEach(group -> (group.options().internal() || group.isInUse() ? queue : idle).add(group));
+        queue.addAll(idle);
+        return queue;
     }
 
     /** Tells so many more groups that a broker is down, and leaves the rest to another task. */
@@ -176,12 +187,16 @@ public final class GroupHost {
         elections.tick();
         learnerThrottle.tick();
         linkThrottle.tick();
+        openNotices.tick();
         ticking.tick(elections);
     }
 
     /** Whether ticks would do nothing: then they may be left out until {@link #onBusy} is told. */
     public boolean isIdle() {
-        return ticking.isEmpty() && !learnerThrottle.isHoldingBack() && !linkThrottle.isHoldingBack();
+        return ticking.isEmpty()
+                && openNotices.isEmpty()
+                && !learnerThrottle.isHoldingBack()
+                && !linkThrottle.isHoldingBack();
     }
 
     /** Whether {@link #sendCommitNotices} has something to send. */

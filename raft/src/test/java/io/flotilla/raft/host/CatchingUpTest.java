@@ -7,6 +7,7 @@ import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.ConfirmRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.Collection;
 import org.junit.jupiter.api.Test;
 
 /** What followers lack comes to them: entries, and how far all is committed. */
@@ -24,6 +25,28 @@ class CatchingUpTest extends ThreeBrokers {
         cluster.tick(HostCluster.ELECTION_TICKS);
         assertThat(member(3).storage.records()).containsExactly("a");
         assertThat(member(3).leader).isEqualTo(1);
+    }
+
+    @Test
+    void aBrokerThatReturnsCatchesUpOnAFewGroupsPerTick() {
+        int groups = 3 * OpenGroupsNotices.GROUPS_PER_TICK;
+        for (int group = 0; group < groups; group++) {
+            cluster.openEverywhere(group);
+        }
+        cluster.cutOff(3);
+        cluster.node(1).members.values().forEach(each -> each.propose("a"));
+        cluster.run();
+        Collection<HostCluster.Member> returning = cluster.node(3).members.values();
+
+        cluster.connectAll();
+        assertThat(returning)
+                .filteredOn(each -> !each.storage.records().isEmpty())
+                .hasSizeLessThan(groups);
+        assertThat(cluster.node(1).host.isIdle()).isFalse();
+
+        cluster.tick(HostCluster.ELECTION_TICKS);
+        assertThat(returning)
+                .allSatisfy(each -> assertThat(each.storage.records()).containsExactly("a"));
     }
 
     @Test
@@ -234,7 +257,10 @@ class CatchingUpTest extends ThreeBrokers {
         for (int group = 0; group < groups; group++) {
             cluster.openEverywhere(group);
         }
-        openInternal(groups);
+        RaftGroup.Options follows = new RaftGroup.Options(true, true, RaftGroup.FirstElection.HOLD_BACK);
+        cluster.node(1).open(groups, new RaftGroup.Options(true, true, RaftGroup.FirstElection.STAND));
+        cluster.node(2).open(groups, follows);
+        cluster.run();
         cluster.cutOff(3);
         for (HostCluster.Member member : cluster.node(1).members.values()) {
             member.propose("a");
@@ -245,6 +271,8 @@ class CatchingUpTest extends ThreeBrokers {
         }
 
         cluster.connectAll();
+        cluster.node(3).open(groups, follows);
+        cluster.run();
         HostCluster.Member internal = cluster.node(3).members.get(groups);
         assertThat(internal.storage.records()).isEmpty();
         member(1).storage.releaseReads();

@@ -84,7 +84,7 @@ class ComingAndGoingTest extends ThreeBrokers {
         assertThat(member(3).storage.records()).containsExactly("a");
     }
 
-    /** They are more than fit a frame. */
+    /** They are more than one tick announces. */
     @Test
     void aBrokerSaysOfAllItsGroupsThatTheyAreOpen() {
         int last = 5_000;
@@ -93,6 +93,7 @@ class ComingAndGoingTest extends ThreeBrokers {
             cluster.node(1).open(group);
         }
         cluster.connectAll();
+        cluster.tick(last / OpenGroupsNotices.GROUPS_PER_TICK);
         cluster.node(3).openKnowingNobody(last);
         cluster.run();
         assertThat(cluster.node(1).members.get(last).group.core().peersUp().contains(3))
