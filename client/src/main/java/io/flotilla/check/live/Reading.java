@@ -36,7 +36,7 @@ public final class Reading implements AutoCloseable {
         Stamp stamp = Stamp.parse(value).orElse(null);
         ledger.update(() -> {
             if (stamp == null || (stamp.transaction() == 0 && !ledger.wasOffered(stamp))) {
-                count(Kind.INVENTED_RECORD, "a record that nobody wrote", offset);
+                count(Kind.INVENTED_RECORD, "a record that no producer wrote", offset);
             } else if (ledger.wasAborted(stamp) || !ledger.wasOffered(stamp)) {
                 count(Kind.ABORTED_READ, "a record of uncommitted transaction " + stamp.transaction(), offset);
             } else {
