@@ -168,9 +168,12 @@ public final class TransactionMachine implements CoordinatorMachine {
         ErrorCode error = settled.check(client);
         boolean isRetry = settled.state().isComplete() && (v2 ? settled.follows(client) : error == ErrorCode.NONE);
         if (isRetry) {
-            return commit == (settled.state() == TransactionState.COMPLETE_COMMIT)
-                    ? Outcome.read(TxnResult.ok(settled.producer()))
-                    : refuse(ErrorCode.INVALID_TXN_STATE);
+            if (commit == (settled.state() == TransactionState.COMPLETE_COMMIT)) {
+                return Outcome.read(TxnResult.ok(settled.producer()));
+            }
+            // A timeout aborts with the next epoch, like a v2 EndTxn. Kafka Streams recovers from a fence, and dies of
+            // an invalid state.
+            return refuse(v2 && commit ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_TXN_STATE);
         }
         if (error != ErrorCode.NONE) {
             return refuse(error);

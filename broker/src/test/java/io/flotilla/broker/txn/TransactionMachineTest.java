@@ -133,7 +133,7 @@ class TransactionMachineTest {
         "empty,      0, false, NONE,              1",
         "empty,      0, true,  INVALID_TXN_STATE, 0",
         "aborted,   -1, false, NONE,              0",
-        "aborted,   -1, true,  INVALID_TXN_STATE, 0",
+        "aborted,   -1, true,  PRODUCER_FENCED,   0",
         "aborted,    0, false, NONE,              1",
         "aborted,    0, true,  INVALID_TXN_STATE, 0",
         "committed, -1, false, INVALID_TXN_STATE, 0",
@@ -254,14 +254,15 @@ class TransactionMachineTest {
         assertThat(init).isCompletedWithValue(TxnResult.ok(new ProducerEpoch(100, (short) 2)));
     }
 
-    @Test
-    void aTransactionTimesOutAndItsIdleIdExpires() {
-        ProducerEpoch producer = begin(false);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransactionTimesOutAndItsIdleIdExpires(boolean v2) {
+        ProducerEpoch producer = begin(v2);
         loop.advance(TIMEOUT_MS);
         assertThat(state()).isEqualTo(TransactionState.ONGOING);
         loop.advance(1_000);
         assertThat(state()).isEqualTo(TransactionState.COMPLETE_ABORT);
-        assertThat(end(producer, true, false).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(end(producer, true, v2).error()).isEqualTo(PRODUCER_FENCED);
 
         loop.advance(EXPIRATION_MS - 1);
         assertThat(current()).isNotNull();

@@ -163,6 +163,7 @@ public final class TransactionSteps implements Family {
         client.condition(
                 claim.epoch() == producer.epoch - 1 && !producer.endRaisedEpoch,
                 "the previous epoch, which no EndTxn ended");
+        client.condition(version >= 5, "version 5");
         client.anyUser();
         // The second request is a retry, or changes its mind.
         for (int times = client.dice().oneOf(1, 1, 2); times > 0; times--) {
