@@ -274,7 +274,8 @@ final class Tenure<S extends StateMachine> {
         CompletableFuture<Object> nobody = new CompletableFuture<>();
         run(machine -> ignoringResponse(command.get()), null, false, nobody);
         nobody.exceptionally(failure -> {
-            if (!(failure instanceof NotLeaderException)) {
+            // Whoever loads the state next sets the timer again.
+            if (!(failure instanceof NotLeaderException || failure instanceof LoadingException)) {
                 LOG.error("{}: a timer failed", name, failure);
             }
             return null;

@@ -3,6 +3,7 @@ package io.flotilla.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.LoggedLines;
 import io.flotilla.wire.record.Record;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -378,6 +379,18 @@ class MachineHostTest {
         loop.advance(1);
         assertThat(submit(read())).isCompletedWithValue("late");
         assertThat(partition.records()).extracting(Record::valueText).containsExactly("late");
+    }
+
+    @Test
+    void aTimerWhoseBatchTheLogRefusesLogsNoFailure() {
+        submit(schedule("k", 50, "late"));
+        partition.refusal = new NotLeaderException("it hands over");
+        try (LoggedLines log = new LoggedLines(Tenure.class)) {
+            loop.advance(50);
+            assertThat(log.lines())
+                    .anyMatch(line -> line.contains("the log refused a batch"))
+                    .noneMatch(line -> line.contains("a timer failed"));
+        }
     }
 
     @Test
