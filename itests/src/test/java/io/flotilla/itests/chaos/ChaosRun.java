@@ -10,9 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -83,16 +81,22 @@ final class ChaosRun {
             try (Workload workload = new Workload(cluster.bootstrap(), PARTITIONS, history)) {
                 workload.awaitProgress(Settling.RECOVERY);
                 workload.awaitGroup(Settling.RECOVERY);
+                Stage stage = new Stage(
+                        cluster,
+                        network,
+                        random,
+                        Workload.topic(),
+                        broker -> workload.read(
+                                "reader " + random.nextInt(1000) + " after a flip",
+                                Map.of("client.rack", "rack" + broker)));
                 do {
-                    List<FaultKind> order = new ArrayList<>(kinds);
-                    Collections.shuffle(order, random);
-                    for (FaultKind kind : order) {
+                    for (FaultKind kind : stage.shuffled(kinds)) {
                         if (kind.losesData()) {
                             // Raft survives the loss of one copy at a time: a second one only when the first is made
                             // good.
                             awaitVoters(cluster);
                         }
-                        happen(kind.draw(cluster, network, workload, random), workload);
+                        happen(kind.draw(stage, cluster.running()), workload);
                     }
                 } while (nowMs() < atLeast.toMillis());
                 List<Violation> violations = new Settling(history, workload, () -> directories(cluster)).settle();

@@ -1,7 +1,6 @@
 package io.flotilla.itests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.itests.real.Command;
 import io.flotilla.itests.real.TestDirectory;
@@ -24,9 +23,7 @@ final class ChaosTest {
 
     @BeforeAll
     static void needRights() {
-        assumeTrue(
-                Sandbox.works(),
-                "faults need namespaces of Linux: `unshare` and `ip`, and to be root or to be allowed user namespaces");
+        Sandbox.assumeWorks();
     }
 
     @Test

@@ -1,29 +1,30 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.check.Partition;
 import io.flotilla.itests.real.Command;
 import io.flotilla.itests.real.ProcessCluster;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
 /** What can happen to disks. */
-final class DiskFaults {
+public final class DiskFaults {
     private static final int CHUNK = 1 << 16;
 
     private DiskFaults() {}
 
     /** Gives a broker that was not started yet a disk of its own for its data, in memory. For use inside a {@link Sandbox}. */
-    static void mount(Path data, int megabytes) throws IOException {
+    public static void mount(Path data, int megabytes) throws IOException {
         Files.createDirectories(data);
         Command.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "none", data.toString())
                 .run()
@@ -78,37 +79,61 @@ final class DiskFaults {
     }
 
     /**
-     * A bit of a committed batch flips on a broker's disk, while it runs or while it is down for a moment, and somebody close to that broker
-     * reads everything from the beginning.
+     * A bit of a committed batch flips on a broker's disk, while it runs or while it is down for a moment.
      */
-    record Flip(ProcessCluster cluster, Workload workload, int broker, boolean whileDown, Random random)
-            implements Fault {
+    record Flip(Stage stage, int broker, boolean whileDown) implements Fault {
+        private static final int ATTEMPTS = 100;
+        private static final int MIN_SEGMENT_BYTES = 256;
+
         @Override
         public String begin() throws Exception {
             if (whileDown) {
-                cluster.kill(broker);
+                stage.cluster().kill(broker);
             }
-            Partition partition = workload.partitions()
-                    .get(random.nextInt(workload.partitions().size()));
-            Path file = firstSegment(cluster.data(broker).resolve(partition.toString()));
-            long place;
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return flip(firstSegment(anyPartition()));
+                } catch (IOException | UncheckedIOException e) {
+                    // Retention, compaction or a move has taken the file, or it has just been created.
+                    if (attempt == ATTEMPTS) {
+                        throw e;
+                    }
+                }
+            }
+        }
+
+        private String flip(Path file) throws IOException {
+            Random random = stage.random();
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                place = channel.size() / 8 + random.nextInt((int) (channel.size() / 4));
+                if (channel.size() < MIN_SEGMENT_BYTES) {
+                    throw new EOFException(file + " is too short");
+                }
+                long place = channel.size() / 8 + random.nextInt((int) (channel.size() / 4));
                 ByteBuffer one = ByteBuffer.allocate(1);
                 channel.read(one, place);
                 one.put(0, (byte) (one.get(0) ^ 1 << random.nextInt(8))).flip();
                 channel.write(one, place);
+                return "flip a bit at " + place + " of " + file;
             }
-            return "flip a bit at " + place + " of " + file;
         }
 
         @Override
         public void end() throws Exception {
             if (whileDown) {
-                cluster.startBroker(broker);
-                cluster.awaitReady();
+                stage.cluster().startBroker(broker);
+                stage.cluster().awaitReady();
             }
-            workload.read("reader " + random.nextInt(1000) + " after a flip", Map.of("client.rack", "rack" + broker));
+            stage.afterFlip().accept(broker);
+        }
+
+        private Path anyPartition() throws IOException {
+            try (Stream<Path> names = Files.list(stage.cluster().data(broker))) {
+                List<Path> partitions = names.filter(
+                                name -> name.getFileName().toString().matches(stage.topics() + "-\\d+"))
+                        .sorted()
+                        .toList();
+                return partitions.get(stage.random().nextInt(partitions.size()));
+            }
         }
 
         private static Path firstSegment(Path directory) throws IOException {
@@ -116,7 +141,7 @@ final class DiskFaults {
                 return files.filter(file -> file.toString().endsWith(".log"))
                         .sorted()
                         .findFirst()
-                        .orElseThrow();
+                        .orElseThrow(() -> new NoSuchFileException(directory + "/*.log"));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.flotilla.itests.chaos;
 
 /** Something bad that happens to a cluster, and passes. */
-interface Fault {
+public interface Fault {
     /** Makes it happen, and returns what it did in a few words. */
     String begin() throws Exception;
 

@@ -2,11 +2,12 @@ package io.flotilla.itests.chaos;
 
 import io.flotilla.itests.real.ProcessCluster;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
-import java.util.Random;
+import java.util.Set;
 
 /** All faults there are, by the names that the command line knows them by. */
-enum FaultKind {
+public enum FaultKind {
     KILL,
     KILL_ALL,
     PAUSE,
@@ -20,28 +21,40 @@ enum FaultKind {
     FLIP,
     FLIP_WHILE_DOWN;
 
-    /** Draws who it happens to. */
-    Fault draw(ProcessCluster cluster, Switch network, Workload workload, Random random) {
+    /** Draws the victims among at least two brokers. */
+    Fault draw(Stage stage, List<Integer> brokers) {
+        List<Integer> victims = stage.shuffled(brokers);
+        return at(stage, victims.get(0), victims.get(1));
+    }
+
+    /** @param other the second victim of a fault that has two */
+    public Fault at(Stage stage, int broker, int other) {
+        ProcessCluster cluster = stage.cluster();
+        Switch network = stage.network();
         int brokers = cluster.brokers();
-        int broker = 1 + random.nextInt(brokers);
         return switch (this) {
             case KILL -> new ProcessFaults.Kill(cluster, broker);
-            case KILL_ALL -> new ProcessFaults.KillAll(cluster);
+            case KILL_ALL -> new ProcessFaults.KillAll(cluster, cluster.running());
             case PAUSE -> new ProcessFaults.Pause(cluster, broker);
-            case PAUSE_AND_KILL -> ProcessFaults.PauseAndKill.of(cluster, random);
+            case PAUSE_AND_KILL -> new ProcessFaults.PauseAndKill(cluster, broker, other);
             case ISOLATE -> new NetworkFaults.Isolate(network, brokers, broker);
             case CUT_OFF -> new NetworkFaults.CutOff(network, brokers, broker);
             case MUTE -> new NetworkFaults.Mute(network, brokers, broker);
-            case PART -> new NetworkFaults.Part(network, broker, 1 + broker % brokers);
+            case PART -> new NetworkFaults.Part(network, broker, other);
             case FILL -> new DiskFaults.Fill(cluster, broker);
             case WIPE -> new DiskFaults.Wipe(cluster, broker);
-            case FLIP -> new DiskFaults.Flip(cluster, workload, broker, false, random);
-            case FLIP_WHILE_DOWN -> new DiskFaults.Flip(cluster, workload, broker, true, random);
+            case FLIP -> new DiskFaults.Flip(stage, broker, false);
+            case FLIP_WHILE_DOWN -> new DiskFaults.Flip(stage, broker, true);
         };
     }
 
+    /** Whether a victim's process ends. */
+    public boolean restarts() {
+        return Set.of(KILL, KILL_ALL, PAUSE_AND_KILL, WIPE, FLIP_WHILE_DOWN).contains(this);
+    }
+
     /** Whether a replica has less afterwards than it had promised to keep. */
-    boolean losesData() {
+    public boolean losesData() {
         return this == WIPE || this == FLIP || this == FLIP_WHILE_DOWN;
     }
 

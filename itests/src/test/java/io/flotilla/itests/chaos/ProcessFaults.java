@@ -1,7 +1,7 @@
 package io.flotilla.itests.chaos;
 
 import io.flotilla.itests.real.ProcessCluster;
-import java.util.Random;
+import java.util.List;
 
 /** What can happen to processes. */
 final class ProcessFaults {
@@ -23,10 +23,10 @@ final class ProcessFaults {
     }
 
     /** All brokers end at once. */
-    record KillAll(ProcessCluster cluster) implements Fault {
+    record KillAll(ProcessCluster cluster, List<Integer> brokers) implements Fault {
         @Override
         public String begin() throws InterruptedException {
-            for (int id = 1; id <= cluster.brokers(); id++) {
+            for (int id : brokers) {
                 cluster.kill(id);
             }
             return "kill all brokers";
@@ -34,7 +34,7 @@ final class ProcessFaults {
 
         @Override
         public void end() throws Exception {
-            for (int id = 1; id <= cluster.brokers(); id++) {
+            for (int id : brokers) {
                 cluster.startBroker(id);
             }
             cluster.awaitReady();
@@ -58,12 +58,6 @@ final class ProcessFaults {
 
     /** One broker halts while another one is killed: the majority is gone, and what comes back first is not up to date. */
     record PauseAndKill(ProcessCluster cluster, int paused, int killed) implements Fault {
-        static PauseAndKill of(ProcessCluster cluster, Random random) {
-            int paused = 1 + random.nextInt(cluster.brokers());
-            int killed = 1 + (paused + random.nextInt(cluster.brokers() - 1)) % cluster.brokers();
-            return new PauseAndKill(cluster, paused, killed);
-        }
-
         @Override
         public String begin() throws InterruptedException {
             cluster.pause(paused);

@@ -1,5 +1,7 @@
 package io.flotilla.itests.chaos;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.flotilla.itests.real.Command;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,19 +11,21 @@ import java.util.List;
  * Namespaces of Linux for networks, mounts and processes, made for one JVM and gone with it, with all processes in it. A user who is not root
  * becomes root inside, where the system allows that.
  */
-final class Sandbox {
+public final class Sandbox {
     private static final List<String> NAMESPACES =
             List.of("--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc");
 
     private Sandbox() {}
 
-    /** Whether this machine gives the rights and the tools, {@code unshare} and {@code ip}. */
-    static boolean works() {
-        return in(List.of("ip", "link", "set", "lo", "up")).works();
+    /** Skips the test unless this machine gives the rights and the tools. */
+    public static void assumeWorks() {
+        assumeTrue(
+                in(List.of("ip", "link", "set", "lo", "up")).works(),
+                "faults need namespaces of Linux: `unshare` and `ip`, and to be root or to be allowed user namespaces");
     }
 
     /** A command that runs a main class inside, with this JVM's class path. */
-    static Command java(Class<?> main, List<String> options, List<String> arguments) {
+    public static Command java(Class<?> main, List<String> options, List<String> arguments) {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(options);

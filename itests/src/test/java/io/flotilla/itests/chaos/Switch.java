@@ -10,7 +10,7 @@ import java.util.List;
  * can be cut: packets then go to a hardware address that nobody has, and vanish without a word, as in a network that is broken.
  * For use inside a {@link Sandbox}.
  */
-final class Switch {
+public final class Switch {
     private static final int PORT = 9092;
     private static final int METRICS_PORT = 9644;
     private static final String NOBODY = "02:00:00:00:ff:ff";
@@ -21,7 +21,7 @@ final class Switch {
     private final List<Direction> cut = new ArrayList<>();
 
     /** @param hosts besides this one */
-    Switch(int hosts) {
+    public Switch(int hosts) {
         this.hosts = hosts;
         // A place for the names of namespaces that nobody else sees.
         run("mount -t tmpfs none /run");
@@ -41,7 +41,7 @@ final class Switch {
     }
 
     /** Where brokers 1 and following run. */
-    List<Site> sites() {
+    public List<Site> sites() {
         List<Site> sites = new ArrayList<>();
         for (int host = 1; host <= hosts; host++) {
             sites.add(new Site(address(host), PORT, METRICS_PORT, List.of("ip", "netns", "exec", name(host))));
@@ -76,7 +76,8 @@ final class Switch {
         return "host" + host;
     }
 
-    private static String address(int host) {
+    /** @param host 0 for this JVM */
+    public static String address(int host) {
         return "10.0.0." + (host == 0 ? 100 : host);
     }
 

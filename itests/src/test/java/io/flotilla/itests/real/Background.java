@@ -26,6 +26,10 @@ final class Background implements AutoCloseable {
                 .start();
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     /** Fails with the end of the log if the process has exited with an error. */
     void assertNotFailed() throws IOException {
         if (!process.isAlive() && process.exitValue() != 0) {

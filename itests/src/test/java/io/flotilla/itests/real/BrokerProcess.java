@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -123,6 +124,11 @@ final class BrokerProcess {
     int stop() throws InterruptedException {
         process.destroy();
         return awaitExit();
+    }
+
+    CompletableFuture<Integer> expectExit() {
+        wanted = false;
+        return process.onExit().thenApply(Process::exitValue);
     }
 
     /** Waits until it has ended and returns its exit code. */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Runs {@code flotilla} commands against a cluster in the test's own JVM. Spaces separate the arguments. */
-record Cli(String bootstrap, String input, List<String> options) {
+public record Cli(String bootstrap, String input, List<String> options) {
     Cli(String bootstrap, String input) {
         this(bootstrap, input, List.of());
     }
@@ -22,16 +22,16 @@ record Cli(String bootstrap, String input, List<String> options) {
         this(clients.bootstrap(), "");
     }
 
-    Cli reading(String text) {
+    public Cli reading(String text) {
         return new Cli(bootstrap, text, options);
     }
 
     /** The output of a command that must succeed. */
-    String out(String arguments) {
+    public String out(String arguments) {
         return run(arguments).orFail().output();
     }
 
-    JsonNode json(String arguments) {
+    public JsonNode json(String arguments) {
         try {
             return new ObjectMapper().readTree(out(arguments + " --json"));
         } catch (JsonProcessingException e) {
@@ -46,7 +46,7 @@ record Cli(String bootstrap, String input, List<String> options) {
         return result.errors();
     }
 
-    Command.Result run(String arguments) {
+    public Command.Result run(String arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] words = Stream.concat(

@@ -27,7 +27,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Kafka's Java clients for one cluster, with the few settings that tests want; keys and values are strings. */
-final class Clients {
+public final class Clients {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final String bootstrap;
@@ -38,7 +38,7 @@ final class Clients {
     }
 
     /** Clients that all have these settings, such as those of security. */
-    Clients(String bootstrap, Map<String, Object> common) {
+    public Clients(String bootstrap, Map<String, Object> common) {
         this.bootstrap = bootstrap;
         this.common = common;
     }
@@ -52,17 +52,17 @@ final class Clients {
         return new Clients(bootstrap, with(Map.of(name, value)));
     }
 
-    Admin admin() {
+    public Admin admin() {
         return Admin.create(with(Map.of()));
     }
 
     /** A producer with Kafka's defaults (idempotent, acks=all) and the given settings over them. */
-    KafkaProducer<String, String> producer(Map<String, Object> settings) {
+    public KafkaProducer<String, String> producer(Map<String, Object> settings) {
         return new KafkaProducer<>(with(settings), new StringSerializer(), new StringSerializer());
     }
 
     /** A consumer that starts at the beginning, with the given settings over Kafka's defaults. */
-    KafkaConsumer<String, String> consumer(Map<String, Object> settings) {
+    public KafkaConsumer<String, String> consumer(Map<String, Object> settings) {
         Map<String, Object> all = with(settings);
         all.putIfAbsent("auto.offset.reset", "earliest");
         return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
@@ -116,7 +116,7 @@ final class Clients {
     }
 
     /** Reads all that a topic holds now, without a group. */
-    List<ConsumerRecord<String, String>> consumeAll(String topic) {
+    public List<ConsumerRecord<String, String>> consumeAll(String topic) {
         try (KafkaConsumer<String, String> consumer = consumer(Map.of())) {
             List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
                     .map(info -> new TopicPartition(topic, info.partition()))
@@ -137,7 +137,7 @@ final class Clients {
     }
 
     /** The finalized {@code flotilla.version} that a broker reports. */
-    int formatVersion(int broker) throws Exception {
+    public int formatVersion(int broker) throws Exception {
         try (Admin admin = admin()) {
             return get(admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker))
                             .featureMetadata())
@@ -170,7 +170,7 @@ final class Clients {
     }
 
     /** The result of a request, or the exception that the broker answered with. */
-    static <T> T get(KafkaFuture<T> future) throws Exception {
+    public static <T> T get(KafkaFuture<T> future) throws Exception {
         try {
             return future.get(60, TimeUnit.SECONDS);
         } catch (ExecutionException e) {

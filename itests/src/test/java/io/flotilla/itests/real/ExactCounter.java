@@ -24,7 +24,7 @@ import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
  * A Kafka Streams application with {@code exactly_once_v2}. It counts values by their last character, through a repartition topic and
  * a store with a changelog, and writes one count for each input record. It starts with no local state.
  */
-final class ExactCounter implements AutoCloseable {
+public final class ExactCounter implements AutoCloseable {
     private final KafkaStreams application;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
@@ -69,7 +69,8 @@ final class ExactCounter implements AutoCloseable {
         System.exit(1);
     }
 
-    private ExactCounter(String bootstrap, String input, String output, Path state, Map<String, String> more) {
+    /** Starts an instance with further settings. */
+    public ExactCounter(String bootstrap, String input, String output, Path state, Map<String, String> more) {
         this(bootstrap, input, output, state, more, false);
     }
 
@@ -127,7 +128,7 @@ final class ExactCounter implements AutoCloseable {
         return application.state().isRunningOrRebalancing() ? application.metadataForAllStreamsClients() : List.of();
     }
 
-    void assertNotFailed() {
+    public void assertNotFailed() {
         if (failure.isDone()) {
             throw new AssertionError("Kafka Streams has stopped", failure.join());
         }

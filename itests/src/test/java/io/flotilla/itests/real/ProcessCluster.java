@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -69,6 +70,11 @@ public final class ProcessCluster implements AutoCloseable {
         return new ProcessCluster(Site.onLoopback(count), directory, count);
     }
 
+    /** The same at these sites, of which only the first so many vote. */
+    public static ProcessCluster stopped(List<Site> sites, int voters, Path directory) {
+        return new ProcessCluster(sites, directory, voters);
+    }
+
     private static ProcessCluster start(List<Site> sites, int voters, Path directory, Map<String, String> properties) {
         ProcessCluster cluster = new ProcessCluster(sites, directory, voters);
         try {
@@ -117,6 +123,14 @@ public final class ProcessCluster implements AutoCloseable {
         return brokers.size();
     }
 
+    /** The ids of the brokers that were started, and not ended since. */
+    public List<Integer> running() {
+        return IntStream.rangeClosed(1, brokers.size())
+                .filter(id -> broker(id).isWanted())
+                .boxed()
+                .toList();
+    }
+
     /** The port a broker listens on. */
     public int port(int id) {
         return broker(id).site().port();
@@ -144,6 +158,11 @@ public final class ProcessCluster implements AutoCloseable {
     /** What a metric without labels stands at, on each broker. */
     public List<Double> metric(String name) {
         return brokers.stream().map(broker -> broker.metric(name)).toList();
+    }
+
+    /** The same for one broker. */
+    public double metric(int id, String name) {
+        return broker(id).metric(name);
     }
 
     /** A broker's metrics page. */
@@ -196,10 +215,15 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts a broker that is not running with another release, and these properties beside those of a test cluster. */
-    void startBroker(int id, Release release, Map<String, String> properties) throws IOException {
+    public void startBroker(int id, Release release, Map<String, String> properties) throws IOException {
         broker(id).install(release);
         broker(id).writeProperties(properties(id, properties));
         startBroker(id);
+    }
+
+    /** Takes a broker that will end by itself out of {@link #running}, and returns its exit code. */
+    public CompletableFuture<Integer> expectExit(int id) {
+        return broker(id).expectExit();
     }
 
     /** Waits until a broker ends by itself and returns its exit code. */
@@ -242,7 +266,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** @param limit for each broker */
-    void awaitReady(Duration limit) {
+    public void awaitReady(Duration limit) {
         for (int id = 1; id <= brokers.size(); id++) {
             BrokerProcess broker = broker(id);
             if (broker.isWanted()) {

@@ -8,17 +8,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A build of Flotilla that a broker process can run. */
-record Release(String classPath) {
+public record Release(String classPath) {
     /** The first release; it has format version 1. */
     static final String FIRST_COMMIT = "6ee6c6c9";
 
+    /** Release 0.2.0, with format version 3. */
+    public static final String SECOND_COMMIT = "5d4df9e1";
+
     /** The code under test. */
-    static final Release PRESENT = new Release(System.getProperty("java.class.path"));
+    public static final Release PRESENT = new Release(System.getProperty("java.class.path"));
 
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
     /** Builds a commit of this repository under {@code target/releases}, unless an earlier run has. Needs the git history. */
-    static Release build(String commit) throws IOException {
+    public static Release build(String commit) throws IOException {
         Path home = Path.of("target", "releases", commit).toAbsolutePath();
         Path built = home.resolve(".built");
         if (!Files.exists(built)) {

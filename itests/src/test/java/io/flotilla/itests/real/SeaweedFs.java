@@ -9,14 +9,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A real S3 server on loopback, with one bucket and one user. It runs {@code weed} from {@code FLOTILLA_WEED} or the PATH. */
-final class SeaweedFs implements AutoCloseable {
+/** A real S3 server, with one bucket and one user. It runs {@code weed} from {@code FLOTILLA_WEED} or the PATH. */
+public final class SeaweedFs implements AutoCloseable {
     static final String BUCKET = "flotilla";
     static final String ACCESS_KEY = "test-access-key";
     static final String SECRET_KEY = "test-secret-key";
@@ -32,10 +33,10 @@ final class SeaweedFs implements AutoCloseable {
     private final Command command;
     private final Background process;
 
-    private SeaweedFs(Path directory) throws IOException {
+    private SeaweedFs(Path directory, String host) throws IOException {
         int[] ports = FreePorts.find(2 * SERVERS.size());
         Path users = Files.writeString(directory.resolve("users.json"), USERS.formatted(ACCESS_KEY, SECRET_KEY));
-        Command server = Command.of(WEED, "server", "-s3", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-dir=" + directory)
+        Command server = Command.of(WEED, "server", "-s3", "-ip=" + host, "-ip.bind=" + host, "-dir=" + directory)
                 .and("-s3.config=" + users, "-s3.port.iceberg=0", "-master.telemetry=false")
                 .and("-master.electionTimeout=1s", "-master.volumeSizeLimitMB=256", "-volume.max=100")
                 .and("-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock")
@@ -44,17 +45,26 @@ final class SeaweedFs implements AutoCloseable {
             String port = "-" + SERVERS.get(i) + ".port";
             server = server.and(port + "=" + ports[2 * i], port + ".grpc=" + ports[2 * i + 1]);
         }
-        this.endpoint = URI.create("http://127.0.0.1:" + ports[0]);
+        this.endpoint = URI.create("http://" + host + ":" + ports[0]);
         this.command = server;
         this.process = new Background(command, directory.resolve("weed.log"));
     }
 
     /** Starts a server in an empty directory and waits until it stores objects. Skips the test if SeaweedFS is missing. */
     static SeaweedFs start(Path directory) throws IOException {
+        assumeInstalled();
+        return start(directory, "127.0.0.1");
+    }
+
+    public static void assumeInstalled() {
         assumeTrue(
                 Command.of(WEED, "version").works(),
                 "SeaweedFS is not installed; put weed on the PATH, or set FLOTILLA_WEED to it");
-        SeaweedFs server = new SeaweedFs(directory);
+    }
+
+    /** Starts a server at an address of a test's own network. */
+    public static SeaweedFs start(Path directory, String host) throws IOException {
+        SeaweedFs server = new SeaweedFs(directory, host);
         try {
             server.awaitReady();
             return server;
@@ -94,7 +104,7 @@ final class SeaweedFs implements AutoCloseable {
     }
 
     /** The properties of a broker that tiers to a prefix of the bucket. It must run at one of the {@link #sites}. */
-    Map<String, String> brokerProperties(String prefix) {
+    public Map<String, String> brokerProperties(String prefix) {
         return Map.of(
                 "remote.log.storage.system.enable",
                 "true",
@@ -104,25 +114,39 @@ final class SeaweedFs implements AutoCloseable {
                 endpoint.toString());
     }
 
-    /** Sites on loopback whose environment has the credentials, and keeps the SDK from asking a metadata service for others. */
     static List<Site> sites(int count) {
+        return withCredentials(Site.onLoopback(count));
+    }
+
+    /** Sites whose environment has the credentials, and keeps the SDK from asking a metadata service for others. */
+    public static List<Site> withCredentials(List<Site> sites) {
         List<String> environment = List.of(
                 "env",
                 "AWS_EC2_METADATA_DISABLED=true",
                 "AWS_ACCESS_KEY_ID=" + ACCESS_KEY,
                 "AWS_SECRET_ACCESS_KEY=" + SECRET_KEY);
-        return Site.onLoopback(count).stream()
-                .map(site -> new Site(site.host(), site.port(), site.metricsPort(), environment))
+        return sites.stream()
+                .map(site -> new Site(
+                        site.host(),
+                        site.port(),
+                        site.metricsPort(),
+                        Stream.concat(site.prefix().stream(), environment.stream())
+                                .toList()))
                 .toList();
     }
 
+    /** Sends the server a signal, such as {@code STOP}. */
+    public void signal(String signal) {
+        Command.of("kill", "-" + signal, Long.toString(process.pid())).run().orFail();
+    }
+
     /** Ends the server with SIGKILL. */
-    void kill() {
+    public void kill() {
         process.kill();
     }
 
     /** Starts it again, with its data and ports, and waits until it stores objects. */
-    void restart() throws IOException {
+    public void restart() throws IOException {
         process.start(command);
         awaitReady();
     }

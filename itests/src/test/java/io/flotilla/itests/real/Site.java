@@ -17,7 +17,7 @@ public record Site(String host, int port, int metricsPort, List<String> prefix) 
                 .toList();
     }
 
-    String address() {
+    public String address() {
         return host + ":" + port;
     }
 

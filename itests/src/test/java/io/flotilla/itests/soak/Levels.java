@@ -1,0 +1,150 @@
+package io.flotilla.itests.soak;
+
+import io.flotilla.itests.real.Command;
+import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.soak.load.Journal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Samples what brokers hold, and checks that it levels off: the median of the last third of the samples may exceed that of the middle
+ * third only by noise. The first third lets caches fill, and retention begin.
+ */
+final class Levels {
+    static final String FILE = "levels.csv";
+
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    /** A third of it must cover the retention, or disks still fill. */
+    private static final Duration MIN_SPAN = Duration.ofMinutes(30);
+
+    private static final double MIB = 1 << 20;
+
+    private enum Gauge {
+        HEAP_MIB(2),
+        DIRECT_MIB(8),
+        RESIDENT_MIB(16),
+        THREADS(6),
+        OPEN_FILES(16),
+        METRIC_SERIES(40),
+        DISK_MIB(4);
+
+        final double noise;
+
+        Gauge(double noise) {
+            this.noise = noise;
+        }
+    }
+
+    private record Series(String holder, Gauge gauge) {}
+
+    private final Journal journal;
+    private final Deployment deployment;
+    private final List<Integer> witnesses;
+    private final Map<Series, List<Double>> samples = new LinkedHashMap<>();
+    private final List<Duration> times = new ArrayList<>();
+
+    /** @param witnesses brokers that do not restart between the first sample and the last */
+    Levels(Journal journal, Deployment deployment, List<Integer> witnesses) {
+        this.journal = journal;
+        this.deployment = deployment;
+        this.witnesses = witnesses;
+    }
+
+    /** Does nothing if the last sample is recent. */
+    void sample() throws IOException {
+        if (!times.isEmpty()
+                && journal.elapsed().minus(times.get(times.size() - 1)).compareTo(INTERVAL) < 0) {
+            return;
+        }
+        times.add(journal.elapsed());
+        for (int id : witnesses) {
+            sampleProcess("broker " + id, deployment.primary(), id);
+        }
+        sampleProcess("standby", deployment.standby(), 1);
+        sampleDisks("all brokers", deployment.primary());
+        sampleDisks("standby", deployment.standby());
+    }
+
+    private void sampleProcess(String holder, ProcessCluster cluster, int id) throws IOException {
+        Path process = Path.of("/proc", Long.toString(cluster.pid(id)));
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        // The histogram follows a full collection, and counts only live objects.
+        String histogram = Command.of(jcmd, Long.toString(cluster.pid(id)), "GC.class_histogram")
+                .run()
+                .orFail()
+                .output();
+        String status = Files.readString(process.resolve("status"));
+        add(holder, Gauge.HEAP_MIB, number(histogram, "Total +\\d+ +") / MIB);
+        add(holder, Gauge.DIRECT_MIB, cluster.metric(id, "jvm_pooled_direct_bytes") / MIB);
+        add(holder, Gauge.RESIDENT_MIB, number(status, "VmRSS:\\s+") / 1024);
+        add(holder, Gauge.THREADS, number(status, "Threads:\\s+"));
+        try (Stream<Path> files = Files.list(process.resolve("fd"))) {
+            add(holder, Gauge.OPEN_FILES, (double) files.count());
+        }
+        add(holder, Gauge.METRIC_SERIES, (double)
+                cluster.scrape(id).lines().filter(line -> !line.startsWith("#")).count());
+    }
+
+    private void sampleDisks(String holder, ProcessCluster cluster) throws IOException {
+        double bytes = 0;
+        for (int id : cluster.running()) {
+            // Unlike Files.walk, du goes on when a file vanishes.
+            bytes += number(
+                    Command.of("du", "-sb", cluster.data(id).toString()).run().output(), "");
+        }
+        add(holder, Gauge.DISK_MIB, bytes / MIB);
+    }
+
+    private static double number(String text, String before) {
+        return Pattern.compile("^" + before + "(\\d+)", Pattern.MULTILINE)
+                .matcher(text)
+                .results()
+                .mapToDouble(match -> Double.parseDouble(match.group(1)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void add(String holder, Gauge gauge, double value) throws IOException {
+        samples.computeIfAbsent(new Series(holder, gauge), series -> new ArrayList<>())
+                .add(value);
+        String row =
+                String.format(Locale.ROOT, "%d,%s,%s,%.1f%n", journal.elapsed().toSeconds(), holder, gauge, value);
+        Files.writeString(
+                deployment.directory().resolve(FILE), row, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    void check() {
+        if (times.get(times.size() - 1).minus(times.get(0)).compareTo(MIN_SPAN) < 0) {
+            journal.say(
+                    "resources are not checked, because the rounds took under " + MIN_SPAN.toMinutes() + " minutes");
+            return;
+        }
+        samples.forEach((series, values) -> {
+            int third = values.size() / 3;
+            double middle = median(values.subList(values.size() - 2 * third, values.size() - third));
+            double last = median(values.subList(values.size() - third, values.size()));
+            String text = String.format(
+                    Locale.ROOT, "%s, %s: %.1f, then %.1f", series.holder(), series.gauge(), middle, last);
+            if (last > middle + series.gauge().noise) {
+                journal.violation("still grows: " + text);
+            } else {
+                journal.say(text);
+            }
+        });
+    }
+
+    private static double median(List<Double> values) {
+        return values.stream().sorted().toList().get(values.size() / 2);
+    }
+}

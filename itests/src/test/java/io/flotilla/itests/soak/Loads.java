@@ -1,0 +1,92 @@
+package io.flotilla.itests.soak;
+
+import io.flotilla.itests.real.Await;
+import io.flotilla.itests.real.Site;
+import io.flotilla.itests.soak.load.ClusterTestLoad;
+import io.flotilla.itests.soak.load.CompactedLoad;
+import io.flotilla.itests.soak.load.ConsoleLoad;
+import io.flotilla.itests.soak.load.GroupLoad;
+import io.flotilla.itests.soak.load.HistoryLoad;
+import io.flotilla.itests.soak.load.Journal;
+import io.flotilla.itests.soak.load.KcatLoad;
+import io.flotilla.itests.soak.load.Load;
+import io.flotilla.itests.soak.load.Login;
+import io.flotilla.itests.soak.load.MirrorLoad;
+import io.flotilla.itests.soak.load.Orders;
+import io.flotilla.itests.soak.load.PassingTopicsLoad;
+import io.flotilla.itests.soak.load.ShareLoad;
+import io.flotilla.itests.soak.load.StreamsLoad;
+import io.flotilla.itests.soak.load.ThrottledLoad;
+import io.flotilla.itests.soak.load.TransactionalLoad;
+import io.flotilla.itests.soak.load.ValidatedLoad;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** All clients of a soak. */
+final class Loads {
+    /** The topics that exist until the end. */
+    static final String LASTING_TOPICS = "app-(orders|counts|payments|profiles|invoices|bulk)";
+
+    private final Journal journal;
+    private final Deployment deployment;
+
+    /** By name, in the order in which they finish: a load comes after those that write what it reads. */
+    private final Map<String, Load> loads = new LinkedHashMap<>();
+
+    private Orders orders;
+
+    Loads(Journal journal, Deployment deployment) {
+        this.journal = journal;
+        this.deployment = deployment;
+    }
+
+    void startWithPreviousRelease() throws Exception {
+        Login admin = deployment.admin();
+        Login app = deployment.app();
+        Path directory = deployment.directory();
+        loads.put("cluster test", new ClusterTestLoad(app, directory));
+        orders = new Orders(journal, app);
+        loads.put("idempotent producer", orders);
+        loads.put("classic group", new GroupLoad(journal, app, orders, "classic"));
+        loads.put("consumer group", new GroupLoad(journal, app, orders, "consumer"));
+        loads.put("share group", new ShareLoad(journal, admin, app, orders));
+        loads.put("streams group", new StreamsLoad(journal, app, orders, directory));
+        loads.put("librdkafka group", new KcatLoad(journal, app, orders, directory));
+        loads.put("history reader", new HistoryLoad(journal, admin, app));
+        loads.put("transactions", new TransactionalLoad(journal, app));
+        loads.put("compaction", new CompactedLoad(journal, app));
+        loads.put("quota", new ThrottledLoad(journal, admin, app));
+        loads.put("passing topics", new PassingTopicsLoad(journal, app));
+        loads.put(
+                "console",
+                new ConsoleLoad(
+                        journal,
+                        admin,
+                        deployment.sites().stream().map(Site::host).toList()));
+    }
+
+    void startNewFeatures() {
+        loads.put("validation", new ValidatedLoad(journal, deployment.admin(), deployment.app()));
+        loads.put("mirror", new MirrorLoad(journal, deployment.standbyAdmin(), orders, LASTING_TOPICS));
+    }
+
+    /** Waits until every load has got further since now, and returns the name of the last. */
+    String awaitProgress() {
+        Map<String, Long> stuck = new LinkedHashMap<>();
+        loads.forEach((name, load) -> stuck.put(name, load.progress()));
+        AtomicReference<String> last = new AtomicReference<>();
+        Await.until(Load.PATIENCE, () -> "progress of " + stuck.keySet(), () -> {
+            last.set(String.join(", ", stuck.keySet()));
+            stuck.entrySet().removeIf(before -> loads.get(before.getKey()).progress() > before.getValue());
+            return stuck.isEmpty();
+        });
+        return last.get();
+    }
+
+    /** Stops and checks each load. */
+    void finish() {
+        loads.forEach((name, load) -> journal.attempt(name, () -> journal.say(name + ": " + load.finish())));
+    }
+}
