@@ -94,7 +94,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
 
         @Override
         protected IoEventLoop newChild(Executor executor, IoHandlerFactory ioHandler, Object... nothing) {
-            return new FairEventLoop(this, executor, ioHandler);
+            return new NettyFairLoop(this, executor, ioHandler);
         }
     }
 

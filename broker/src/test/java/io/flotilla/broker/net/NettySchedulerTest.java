@@ -28,7 +28,7 @@ class NettySchedulerTest {
 
     private static void runLongSlices(EventLoop loop, AtomicInteger slices, CompletableFuture<?> until) {
         if (!until.isDone()) {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FairEventLoop.TASKS_MS + 1);
+            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(NettyFairLoop.TASKS_MS + 1);
             while (System.nanoTime() < end) {
                 Thread.onSpinWait();
             }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * at the clock only every 64 tasks: a broker that opens thousands of replicas would miss its heartbeats, and be taken for dead.
  */
 @NullMarked
-final class FairEventLoop extends SingleThreadIoEventLoop {
+final class NettyFairLoop extends SingleThreadIoEventLoop {
     static final long TASKS_MS = 20;
 
     /** False outside of a turn, as during shutdown, when all tasks must run. */
@@ -21,7 +21,7 @@ final class FairEventLoop extends SingleThreadIoEventLoop {
 
     private long deadlineNanos;
 
-    FairEventLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory ioHandler) {
+    NettyFairLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory ioHandler) {
         super(group, executor, ioHandler, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MS);
     }
 
