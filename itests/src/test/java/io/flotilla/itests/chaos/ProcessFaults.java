@@ -1,5 +1,6 @@
 package io.flotilla.itests.chaos;
 
+import io.flotilla.itests.real.Await;
 import io.flotilla.itests.real.ProcessCluster;
 import java.util.List;
 
@@ -37,7 +38,8 @@ final class ProcessFaults {
             for (int id : brokers) {
                 cluster.startBroker(id);
             }
-            cluster.awaitReady();
+            // They share the processors while they start.
+            cluster.awaitReady(Await.SOON.multipliedBy(brokers.size()));
         }
     }
 
