@@ -18,7 +18,7 @@ final class KafkaToolsTest {
     private static final String TOOLS = "org.apache.kafka.tools.";
     private static final String TOPICS = TOOLS + "TopicCommand";
     private static final String GROUPS = TOOLS + "consumer.group.ConsumerGroupCommand";
-    private static final String CONFIGS = "kafka.admin.ConfigCommand";
+    static final String CONFIGS = TOOLS + "ConfigCommand";
 
     @Tag("full")
     @Test

@@ -106,7 +106,7 @@ final class SaslTest {
                         .map(entry -> entry.getKey() + "="
                                 + entry.getValue().toString().replace("\n", "\\n"))
                         .toList());
-        Command bob = KafkaToolsTest.tool("kafka.admin.ConfigCommand")
+        Command bob = KafkaToolsTest.tool(KafkaToolsTest.CONFIGS)
                 .and("--bootstrap-server", broker.bootstrap, "--command-config", file.toString())
                 .and("--entity-type", "users", "--entity-name", "bob");
 
