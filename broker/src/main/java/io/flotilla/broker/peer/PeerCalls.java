@@ -100,7 +100,7 @@ final class PeerCalls {
         for (Call call : failed) {
             call.timeout.cancel();
             call.response.completeExceptionally(
-                    new PeerException("the link to " + callee + " broke before it answered: " + reason, true));
+                    new PeerException("the link to " + callee + " broke before it answered: " + reason, false));
         }
     }
 

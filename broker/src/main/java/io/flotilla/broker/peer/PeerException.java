@@ -1,22 +1,22 @@
 package io.flotilla.broker.peer;
 
-/** A call to another broker got no response. Carries no stack trace: it is an expected outcome. */
+/** A call to another broker got no response, and may have taken effect. Carries no stack trace: it is an expected outcome. */
 public final class PeerException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean maybeDone;
+    private final boolean timedOut;
 
     /**
      * @param message which broker, and what happened
-     * @param maybeDone false when the request certainly was not sent
+     * @param timedOut whether the call waited for its whole timeout
      */
-    public PeerException(String message, boolean maybeDone) {
+    public PeerException(String message, boolean timedOut) {
         super(message, null, false, false);
-        this.maybeDone = maybeDone;
+        this.timedOut = timedOut;
     }
 
-    /** Whether the other broker may have acted on the request. */
-    public boolean maybeDone() {
-        return maybeDone;
+    /** False if the link was missing or broke. */
+    public boolean timedOut() {
+        return timedOut;
     }
 }

@@ -41,8 +41,8 @@ public final class ControllerForwarder {
      * Answers the request here or elsewhere.
      *
      * @param body the request without its header, valid until the future completes
-     * @return fails with {@link ApiException} NOT_CONTROLLER when no leader was found in time, with REQUEST_TIMED_OUT when it
-     *     is not known whether the leader acted, or with whatever the handler failed with here
+     * @return fails with {@link ApiException} NOT_CONTROLLER when no leader was found in time, with REQUEST_TIMED_OUT when the
+     *     leader did not answer in time, or with whatever the handler failed with here. After the first two it may have acted.
      */
     CompletableFuture<Reply> forward(Route route, RequestContext context, ApiMessage request, ByteBuf body) {
         Attempt attempt = new Attempt(route, context, request, body, clock.nanoTime() + GIVE_UP_NANOS);
@@ -118,9 +118,10 @@ public final class ControllerForwarder {
         private void notAnswered(Throwable failure) {
             if (!(failure instanceof PeerException e)) {
                 result.completeExceptionally(failure);
-            } else if (e.maybeDone()) {
+            } else if (e.timedOut()) {
                 fail(ErrorCode.REQUEST_TIMED_OUT, e.getMessage() + "; the request may or may not have taken effect");
             } else {
+                // Even if the leader may have acted, as in Kafka: admin clients do not retry REQUEST_TIMED_OUT.
                 retry(e.getMessage());
             }
         }

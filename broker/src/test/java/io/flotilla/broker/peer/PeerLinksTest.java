@@ -173,20 +173,20 @@ class PeerLinksTest extends PeerLinksFixture {
     }
 
     @Test
-    void aCallThatFailsSaysWhetherItMayHaveBeenDone() {
+    void aCallThatFailsSaysWhetherItTimedOut() {
         Broker one = broker(1, 11, 2);
         Broker two = broker(2, 22);
         two.answering = false;
-        assertThat(failure(one.forward(2, "before the link is up")).maybeDone()).isFalse();
-        assertThat(failure(one.forward(7, "to nobody")).maybeDone()).isFalse();
+        assertThat(failure(one.forward(2, "before the link is up")).timedOut()).isFalse();
+        assertThat(failure(one.forward(7, "to nobody")).timedOut()).isFalse();
         loop.advance(100);
         CompletableFuture<ForwardResponse> late = one.forward(2, "not answered in time");
         loop.advance(1_000);
-        assertThat(failure(late).maybeDone()).isTrue();
+        assertThat(failure(late).timedOut()).isTrue();
         CompletableFuture<ForwardResponse> cut = one.forward(2, "not answered before the end");
         loop.run();
         network.reset(address(2));
-        assertThat(failure(cut).maybeDone()).isTrue();
+        assertThat(failure(cut).timedOut()).isFalse();
     }
 
     private PeerException failure(CompletableFuture<?> call) {

@@ -200,9 +200,21 @@ class ForwardingTest {
     }
 
     @Test
-    void aRequestThatMayHaveBeenDoneIsNotDoneTwice() {
+    void aRequestWhoseLinkBrokeGoesToTheNextLeader() {
         lead(2);
-        failures.add(new PeerException("the link broke", true));
+        failures.add(new PeerException("the link broke", false));
+        client.request(request("t"), VERSION, 1);
+        lead(1);
+        loop.advance(60);
+        here.answer(0, response("t", ErrorCode.NONE));
+        loop.run();
+        assertThat(result(1).errorCode()).isEqualTo(ErrorCode.NONE.code());
+    }
+
+    @Test
+    void aRequestThatTimedOutIsNotRepeated() {
+        lead(2);
+        failures.add(new PeerException("no answer", true));
         client.request(request("t"), VERSION, 1);
         loop.advance(10_000);
         assertThat(result(1).errorCode()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code());
