@@ -93,6 +93,8 @@ final class BrokerProcess {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx" + HEAP_MB + "m",
                 "-XX:+UseSerialGC",
+                // Otherwise three of four full collections leave garbage, which looks like a leak.
+                "-XX:MarkSweepDeadRatio=0",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dio.netty.leakDetection.level=" + LEAK_DETECTION,

@@ -35,6 +35,7 @@ final class Deployment {
             Map.entry("transaction.state.log.num.partitions", "3"),
             Map.entry("share.coordinator.state.topic.segment.bytes", SEGMENT_BYTES),
             Map.entry("share.coordinator.state.topic.num.partitions", "3"),
+            Map.entry("log.redo.journal.bytes", Integer.toString(4 << 20)),
             Map.entry("log.segment.delete.delay.ms", "1000"),
             Map.entry("log.retention.minutes", "10"),
             Map.entry("log.retention.check.interval.ms", "5000"),

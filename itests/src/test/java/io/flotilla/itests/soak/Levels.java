@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Samples what brokers hold, and checks that it levels off: the median of the last third of the samples may exceed that of the middle
- * third only by noise. The first third lets caches fill, and retention begin.
- */
+/** Samples what brokers hold, and checks each {@link Trend}. */
 final class Levels {
     static final String FILE = "levels.csv";
 
@@ -31,18 +28,19 @@ final class Levels {
     private static final double MIB = 1 << 20;
 
     private enum Gauge {
-        HEAP_MIB(2),
+        HEAP_MIB(1),
         DIRECT_MIB(8),
         RESIDENT_MIB(16),
         THREADS(6),
         OPEN_FILES(16),
-        METRIC_SERIES(40),
-        DISK_MIB(4);
+        METRIC_SERIES(20),
+        DISK_MIB(2);
 
-        final double noise;
+        /** By how much it may rise without a leak, as when a pool takes another chunk. */
+        final double step;
 
-        Gauge(double noise) {
-            this.noise = noise;
+        Gauge(double step) {
+            this.step = step;
         }
     }
 
@@ -131,20 +129,13 @@ final class Levels {
             return;
         }
         samples.forEach((series, values) -> {
-            int third = values.size() / 3;
-            double middle = median(values.subList(values.size() - 2 * third, values.size() - third));
-            double last = median(values.subList(values.size() - third, values.size()));
-            String text = String.format(
-                    Locale.ROOT, "%s, %s: %.1f, then %.1f", series.holder(), series.gauge(), middle, last);
-            if (last > middle + series.gauge().noise) {
+            Trend trend = Trend.of(values);
+            String text = series.holder() + ", " + series.gauge() + ": " + trend;
+            if (trend.grows(series.gauge().step)) {
                 journal.violation("still grows: " + text);
             } else {
                 journal.say(text);
             }
         });
-    }
-
-    private static double median(List<Double> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
     }
 }
