@@ -104,7 +104,11 @@ final class RecordDeletion {
             retaining = true;
             appender.startLogAt(start, Replica.NO_DEADLINE, result -> {
                 retaining = false;
-                LOG.info("{}: retention moves the log's start to offset {}: {}", replica.name(), start, result.error());
+                if (result.error() == ErrorCode.NONE) {
+                    LOG.info("{}: retention moved the log start offset to {}", replica.name(), start);
+                } else {
+                    LOG.info("{}: retention failed with {}, and will retry", replica.name(), result.error());
+                }
             });
         }
         if (replica.config().tiering().uploads()) {
