@@ -1,6 +1,5 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.itests.real.Await;
 import io.flotilla.itests.real.ProcessCluster;
 import java.util.List;
 
@@ -38,8 +37,7 @@ final class ProcessFaults {
             for (int id : brokers) {
                 cluster.startBroker(id);
             }
-            // They share the processors while they start.
-            cluster.awaitReady(Await.SOON.multipliedBy(brokers.size()));
+            cluster.awaitReady();
         }
     }
 

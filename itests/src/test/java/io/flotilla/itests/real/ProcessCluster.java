@@ -28,6 +28,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private final List<BrokerProcess> brokers = new ArrayList<>();
     private final int voters;
+    private Duration readyLimit = Await.SOON;
 
     private ProcessCluster(List<Site> sites, Path directory, int voters) {
         this.voters = voters;
@@ -262,7 +263,12 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Waits until every broker that was started, and not ended since, says that it is ready. */
     public void awaitReady() {
-        awaitReady(Await.SOON);
+        awaitReady(readyLimit);
+    }
+
+    /** Sets how long {@link #awaitReady()} waits for each broker. */
+    public void allowForStart(Duration limit) {
+        readyLimit = limit;
     }
 
     /** @param limit for each broker */

@@ -69,6 +69,8 @@ final class Deployment {
         store = SeaweedFs.start(Files.createDirectory(directory.resolve("store")), Switch.address(0));
         primary = ProcessCluster.stopped(SeaweedFs.withCredentials(sites()), VOTERS, directory);
         standby = ProcessCluster.stopped(List.of(standbySite), 1, directory.resolve("standby"));
+        primary.allowForStart(Load.PATIENCE);
+        standby.allowForStart(Load.PATIENCE);
         admin = login("admin", primary);
         app = login("app", primary);
         mirror = login("mirror", primary);
@@ -91,8 +93,8 @@ final class Deployment {
         mirror.settings()
                 .forEach((name, value) -> properties.put("mirror.link." + MirrorLoad.LINK + "." + name, value));
         standby.startBroker(1, Release.PRESENT, properties);
-        primary.awaitReady(Load.PATIENCE);
-        standby.awaitReady(Load.PATIENCE);
+        primary.awaitReady();
+        standby.awaitReady();
 
         admin.retry(
                 "acl create --user app --operation all --prefixed --topic app- --group app- --transactional-id app-");

@@ -88,7 +88,7 @@ final class SoakRun {
             assertThat(cluster.stop(id)).as("exit code of broker %d", id).isZero();
             faults.checkLogs();
             deployment.startBroker(id, Release.PRESENT);
-            cluster.awaitReady(PATIENCE);
+            cluster.awaitReady();
         }
         for (int id : brokers) {
             Await.until(
@@ -103,7 +103,7 @@ final class SoakRun {
     private void replaceBroker() throws Exception {
         journal.say("add broker " + Deployment.SPARE_BROKER);
         deployment.startBroker(Deployment.SPARE_BROKER, Release.PRESENT);
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady();
         Await.until(PATIENCE, () -> "the new broker gets replicas", () -> replicasOf(Deployment.SPARE_BROKER) > 0);
         faults.strike(FaultKind.KILL);
 
