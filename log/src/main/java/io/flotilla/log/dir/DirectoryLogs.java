@@ -167,7 +167,7 @@ public final class DirectoryLogs {
         open.requireClosed(id);
         Path stray = filesOf(id).retire(LogFiles.STRAY);
         inventory.remove(id);
-        open.removed(id);
+        open.setAside(id);
         HardStateJournal journal = directory.journal();
         if (journal != null) {
             journal.forgetCommitted(id.group());

@@ -83,6 +83,9 @@ final class OpenLogs {
     /** Logs that are not open and may have unsynced changes, from a close without a last sync or an unfinished recovery. */
     private final Set<String> unsynced = ConcurrentHashMap.newKeySet();
 
+    /** Logs that this process has set aside and not opened since. Their absence is no error. */
+    private final Set<LogId> setAside = ConcurrentHashMap.newKeySet();
+
     OpenLogs(
             FileSystem files,
             Flusher flusher,
@@ -186,7 +189,9 @@ final class OpenLogs {
                 return new OpenResult.Damaged(new Damage(directory, 0, reason), null, Remains.withoutBeginning(0));
             }
             if (lost) {
-                LOG.error("Log {} is missing; re-creating it", id.directoryName());
+                if (!setAside.contains(id)) {
+                    LOG.error("Log {} is missing; re-creating it", id.directoryName());
+                }
                 journal.forgetCommitted(id.group());
             }
             return create(request, journal, lost && request.losses() != Losses.REFUSED);
@@ -345,6 +350,7 @@ final class OpenLogs {
             throw new IllegalStateException("Log " + request.id().directoryName() + " is open");
         }
         unsynced.remove(request.id().directoryName());
+        setAside.remove(request.id());
         marked.add(log);
         return new OpenResult.Opened(log, report);
     }
@@ -362,6 +368,12 @@ final class OpenLogs {
     /** A log that is not open has left the directory. */
     void removed(LogId id) {
         unsynced.remove(id.directoryName());
+    }
+
+    /** As {@link #removed}, for a log that may be re-created. */
+    void setAside(LogId id) {
+        removed(id);
+        setAside.add(id);
     }
 
     private boolean isOpen(PartitionLog log) {
