@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Compacts the partitions of topics with {@code cleanup.policy=compact} whose replicas are on this broker, leading or not, a few at a time:
  * first those past {@code max.compaction.lag.ms}, then the dirtiest, then those that only have expired tombstones.
- * A partition whose compaction fails is left alone for a while; it goes on serving. The cluster's
+ * A partition whose compaction fails is left alone for a while, and a corrupt one until it is repaired; both go on serving. The cluster's
  * metadata is not compacted by key. On one loop.
  */
 public final class Cleaner {
@@ -50,7 +50,7 @@ public final class Cleaner {
     public record Settings(int threads, long backoffMs, double bytesPerSecond, long keyMapBytes) {}
 
     /** A partition and what there is to compact of it. */
-    private record Candidate(Replica replica, LogCompaction.Backlog backlog, long tombstonesDueMs) {
+    private record Candidate(Replica replica, LogCompaction.Backlog backlog, long tombstonesDueMs, boolean isCorrupt) {
         /** Milliseconds by which it has missed {@code max.compaction.lag.ms}; not positive if it has not. */
         long overdueMs(long nowMs) {
             return backlog.dirtyBytes() == 0
@@ -77,6 +77,7 @@ public final class Cleaner {
     private final Map<PartitionId, Long> leftAlone = new HashMap<>();
 
     private volatile int uncleanable;
+    private volatile long corrupt;
     private volatile long lastSeconds;
     private volatile long dirtyPercent;
 
@@ -96,7 +97,7 @@ public final class Cleaner {
         this.peers = peers;
         this.settings = settings;
         this.metrics = metrics;
-        metrics.cleanerUncleanable.follow(() -> uncleanable);
+        metrics.cleanerUncleanable.follow(() -> uncleanable + corrupt);
         metrics.cleanerLastSeconds.follow(() -> lastSeconds);
         metrics.cleanerMaxDirtyPercent.follow(() -> dirtyPercent);
     }
@@ -145,19 +146,22 @@ public final class Cleaner {
     }
 
     private Candidate candidate(Replica replica) {
-        if (!replica.isServing()) {
-            return new Candidate(replica, new LogCompaction.Backlog(0, 0, RecordBatch.NO_TIMESTAMP), Long.MAX_VALUE);
+        if (!replica.isServing() || replica.isRepairing()) {
+            LogCompaction.Backlog nothing = new LogCompaction.Backlog(0, 0, RecordBatch.NO_TIMESTAMP);
+            return new Candidate(replica, nothing, Long.MAX_VALUE, replica.isRepairing());
         }
         LogCompaction log = replica.log().compaction();
         long nowMs = clock.millis();
         return new Candidate(
                 replica,
                 log.backlog(nowMs, replica.config().minCompactionLagMs()),
-                log.tombstonesDueMs(nowMs, replica.config().deleteRetentionMs()));
+                log.tombstonesDueMs(nowMs, replica.config().deleteRetentionMs()),
+                false);
     }
 
     private CompletableFuture<Long> choose(List<Candidate> candidates) {
         long nowMs = clock.millis();
+        corrupt = candidates.stream().filter(Candidate::isCorrupt).count();
         ToDoubleFunction<Candidate> ratio = candidate -> candidate.backlog().dirtyRatio();
         dirtyPercent = Math.round(candidates.stream().mapToDouble(ratio).max().orElse(0) * PERCENT);
         Optional<Candidate> due = candidates.stream()

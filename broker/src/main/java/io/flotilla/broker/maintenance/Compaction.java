@@ -38,7 +38,7 @@ public final class Compaction {
         COMPACTED,
         /** There was nothing to do. */
         NOTHING,
-        /** The log went away, or was replaced, or there was a shortage: to be tried again in time. */
+        /** The log went away, was replaced or needs a repair, or there was a shortage: to be tried again in time. */
         GIVEN_UP
     }
 
@@ -229,13 +229,14 @@ public final class Compaction {
 
     private void failed(Throwable cause) {
         boolean gone = !replica.isServing();
-        if (cause instanceof ShortageException || cause instanceof CorruptAbortFileException || gone) {
+        if (cause instanceof DamagedLogException damaged) {
+            replica.damaged(damaged.damage());
+        }
+        boolean corrupt = cause instanceof DamagedLogException || cause instanceof CorruptAbortFileException;
+        if (cause instanceof ShortageException || corrupt || gone) {
             LOG.info("{}: compaction is postponed: {}", replica.name(), cause.toString());
             close(Outcome.GIVEN_UP);
             return;
-        }
-        if (cause instanceof DamagedLogException damaged) {
-            replica.damaged(damaged.damage());
         }
         close(null);
         ended.completeExceptionally(cause);

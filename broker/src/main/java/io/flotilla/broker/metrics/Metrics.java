@@ -132,10 +132,9 @@ public final class Metrics {
             "flotilla_cleaner_max_dirty_percent",
             "The largest share of a partition that was not compacted yet, in percent, when the cleaner last looked");
 
-    /** Partitions whose compaction failed, and is not tried for a while. */
+    /** Partitions whose compaction failed, or waits for a repair. */
     public final Gauge cleanerUncleanable = gauge(
-            "flotilla_cleaner_uncleanable_partitions",
-            "Partitions whose compaction failed, and is not tried for a while");
+            "flotilla_cleaner_uncleanable_partitions", "Partitions whose compaction failed, or waits for a repair");
 
     public Metrics() {
         JvmMetrics.register(registry);

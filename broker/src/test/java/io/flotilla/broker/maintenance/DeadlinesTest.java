@@ -2,6 +2,7 @@ package io.flotilla.broker.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.model.ReadResult;
@@ -75,7 +76,7 @@ class DeadlinesTest {
 
     private void startCleaners() {
         for (int broker : cluster.brokersRunning(true)) {
-            Cleaner cleaner = cluster.broker(broker).cleaner(STEP_MS);
+            Cleaner cleaner = cluster.broker(broker).cleaner(STEP_MS, new Metrics());
             cleaners.add(cleaner);
             cleaner.start();
         }

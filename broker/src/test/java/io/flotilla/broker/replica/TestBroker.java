@@ -362,9 +362,9 @@ public final class TestBroker {
     }
 
     /** A cleaner with one thread; not started. */
-    public Cleaner cleaner(long backoffMs) {
+    public Cleaner cleaner(long backoffMs, Metrics metrics) {
         Cleaner.Settings settings = new Cleaner.Settings(1, backoffMs, Double.MAX_VALUE, 1 << 20);
-        return new Cleaner(loop, disk, loop, replicas, copies, settings, new Metrics());
+        return new Cleaner(loop, disk, loop, replicas, copies, settings, metrics);
     }
 
     /** A scrub of what this broker leads; not begun. */
