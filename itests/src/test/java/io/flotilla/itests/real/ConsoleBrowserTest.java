@@ -217,7 +217,7 @@ class ConsoleBrowserTest {
         browser.type("user", "bob");
         browser.type("limit", "1048576");
         browser.submit("Set quota");
-        assertThat(browser.find("tbody").getText()).contains("user bob", "producer_byte_rate", "1.0 MiB/s");
+        assertThat(browser.find("tbody").getText()).contains("user bob", "producer byte rate", "1.0 MiB/s");
         browser.click("Delete");
         browser.type("confirm", "bob");
         browser.submit("Delete quota");
