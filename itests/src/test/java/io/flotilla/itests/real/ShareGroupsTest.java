@@ -20,14 +20,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class ShareGroupsTest {
     @Test
     void recordsAreAcceptedRetriedAndMovedToTheDeadLetterTopic(Clients clients) throws Exception {
-        clients.createTopic("jobs", 1);
-        clients.createTopic("dlq.jobs", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
-        ShareConsumers group = new ShareConsumers(clients, "workers", "jobs")
+        clients.createTopic("retried", 1);
+        clients.createTopic("dlq.retried", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+        ShareConsumers group = new ShareConsumers(clients, "retriers", "retried")
                 .configure(Map.of(
                         "share.delivery.count.limit", "2",
-                        "errors.deadletterqueue.topic.name", "dlq.jobs",
+                        "errors.deadletterqueue.topic.name", "dlq.retried",
                         "errors.deadletterqueue.copy.record.enable", "true"));
-        clients.produce(new TopicPartition("jobs", 0), "ACCEPT", "REJECT", "RELEASE");
+        clients.produce(new TopicPartition("retried", 0), "ACCEPT", "REJECT", "RELEASE");
 
         List<String> deliveries = new ArrayList<>();
         try (KafkaShareConsumer<String, String> consumer = group.join()) {
@@ -42,15 +42,15 @@ final class ShareGroupsTest {
         }
         assertThat(deliveries).containsExactly("ACCEPT 1", "REJECT 1", "RELEASE 1", "RELEASE 2");
 
-        List<ConsumerRecord<String, String>> letters = clients.consume("dlq.jobs", 2);
+        List<ConsumerRecord<String, String>> letters = clients.consume("dlq.retried", 2);
         assertThat(Clients.values(letters)).containsExactly("REJECT", "RELEASE");
         assertThat(Arrays.stream(letters.get(1).headers().toArray())
                         .map(header -> header.key() + "=" + new String(header.value(), UTF_8)))
                 .containsExactly(
-                        "__dlq.errors.topic=jobs",
+                        "__dlq.errors.topic=retried",
                         "__dlq.errors.partition=0",
                         "__dlq.errors.offset=2",
-                        "__dlq.errors.group=workers",
+                        "__dlq.errors.group=retriers",
                         "__dlq.errors.delivery.count=2",
                         "__dlq.errors.message=Offset delivery count exceeded the threshold.");
     }
