@@ -34,20 +34,10 @@
         </configuration>
         <executions>
           <execution>
-            <id>seed</id>
             <phase>test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <commandlineArgs>-cp %classpath io.flotilla.fuzz.Fuzz seed ${fuzz.target}</commandlineArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>run</id>
-            <phase>test</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <!-- A small heap turns an allocation that the input's size does not justify into a finding. -->
-              <commandlineArgs>-Xmx256m -cp %classpath io.flotilla.fuzz.Fuzz run ${fuzz.target} ${fuzz.seconds}</commandlineArgs>
+              <commandlineArgs>-Xmx256m -cp %classpath io.flotilla.fuzz.Fuzz seed ${fuzz.target} ${fuzz.seconds}</commandlineArgs>
             </configuration>
           </execution>
         </executions>

@@ -23,7 +23,7 @@ public final class Fuzz {
 
     private Fuzz() {}
 
-    /** Takes {@code seed TARGET} or {@code run TARGET SECONDS}. Seeding needs a process of its own, for it loads the parser's classes. */
+    /** Takes {@code seed TARGET SECONDS}, which writes the first corpus and then starts a process for {@code run TARGET SECONDS}. */
     public static void main(String[] args) throws IOException, ReflectiveOperationException, InterruptedException {
         String target = TARGETS.get(args[1]);
         if (target == null) {
@@ -35,7 +35,7 @@ public final class Fuzz {
             for (int i = 0; i < seeds.size(); i++) {
                 Files.write(corpus.resolve("seed-" + i), (byte[]) seeds.get(i));
             }
-            return;
+            System.exit(runInNewProcess(args[1], args[2]));
         }
         // Resolves no name through DNS, whatever a fuzzed configuration says.
         System.setProperty(
@@ -51,6 +51,20 @@ public final class Fuzz {
             "-print_final_stats=1",
             corpus.toString()
         });
+    }
+
+    /**
+     * Seeding has loaded the parser's classes, so Jazzer needs another process. Maven must not start that one: on Linux it would inherit
+     * Maven's peak resident memory, which after a build exceeds libFuzzer's limit.
+     */
+    private static int runInNewProcess(String target, String seconds) throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = System.getProperty("java.class.path");
+        // A small heap turns an allocation that the input's size does not justify into a finding.
+        return new ProcessBuilder(java, "-Xmx256m", "-cp", classPath, Fuzz.class.getName(), "run", target, seconds)
+                .inheritIO()
+                .start()
+                .waitFor();
     }
 
     /** Fails the run unless a property holds. */
