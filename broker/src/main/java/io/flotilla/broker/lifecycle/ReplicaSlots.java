@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -104,7 +103,7 @@ final class ReplicaSlots {
      */
     void vacate(PartitionId id, Slot slot, Closing closing, Runnable putAway) {
         String name = slot.logId().directoryName();
-        CompletableFuture<Void> over = close(id, slot, closing, scheduler.blocking())
+        CompletableFuture<Void> over = close(id, slot, closing)
                 .thenCompose(nothing -> inBackground(putAway))
                 .exceptionally(failure -> {
                     LOG.error("Failed to remove {}; its files stay: {}", name, failure.toString());
@@ -125,13 +124,14 @@ final class ReplicaSlots {
 
     /** Closes a replica; completes when it is closed, also if it was never open. */
     CompletableFuture<Void> close(PartitionId id, Slot slot) {
-        return close(id, slot, Replica::close, scheduler.blocking());
+        return close(id, slot, Replica::close);
     }
 
-    private CompletableFuture<Void> close(PartitionId id, Slot slot, Closing closing, Executor executor) {
+    /** Not through the blocking pool: while a disk hangs, a removed replica would stay in its group and could become a voter again. */
+    private CompletableFuture<Void> close(PartitionId id, Slot slot, Closing closing) {
         slot.wanted().set(false);
         return slot.opened()
-                .thenComposeAsync(replica -> close(id, replica, closing), executor)
+                .thenComposeAsync(replica -> close(id, replica, closing), loop)
                 .handle((nothing, failure) -> null);
     }
 
@@ -149,7 +149,7 @@ final class ReplicaSlots {
     /** Closes all replicas and completes once their logs are closed. */
     CompletableFuture<Void> closeAll() {
         List<CompletableFuture<Void>> closed = new ArrayList<>();
-        slots.forEach((id, slot) -> closed.add(close(id, slot, Replica::close, loop)));
+        slots.forEach((id, slot) -> closed.add(close(id, slot, Replica::close)));
         slots.clear();
         return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
     }

@@ -263,12 +263,11 @@ public final class Replicas {
         @Override
         public void ensure(Wanted now, PartitionId id, boolean isChanged) {
             Replica replica = open.get(id);
-            if (replica != null) {
-                if (isChanged) {
-                    passed.add(replica.loop(), () -> pass(now, replica));
-                }
-            } else if (!slots.contains(id)) {
+            if (!slots.contains(id)) {
+                // Also if a removed replica is still open: it closes in a later turn.
                 open(now, id);
+            } else if (replica != null && isChanged) {
+                passed.add(replica.loop(), () -> pass(now, replica));
             }
         }
 
