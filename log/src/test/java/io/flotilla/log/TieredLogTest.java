@@ -2,6 +2,9 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.dir.OpenResult;
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.inspect.Dump;
@@ -26,6 +29,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -142,19 +146,39 @@ class TieredLogTest {
     }
 
     @Test
-    void recoveryFromAnOlderSnapshotKeepsTheLogStart() throws IOException {
+    void recoveryFromAnOlderSnapshotKeepsTheLogStartAndTheManifest() throws IOException {
         Manifest manifest = tier();
         leader.kill();
+        corruptNewestSnapshot();
+        leader.open();
+
+        assertThat(leader.log.manifest()).isEqualTo(manifest);
+        assertThat(leader.log.logStartOffset()).isZero();
+    }
+
+    /** Without the manifest's entries, recovery would raise the log start over records that the store still holds. */
+    @Test
+    void recoveryFromAnOlderSnapshotDoesNotCutTheEntriesThatReleasedSegments() throws IOException {
+        leader.redoBytes = 0; // The journal would restore the end.
+        leader.closeAndReopen();
+        tier();
+        leader.kill();
+        corruptNewestSnapshot();
+        List<Long> segments = SegmentFiles.numbers(leader.files, leader.path(), SegmentFiles.LOG);
+        Path last = SegmentFiles.log(leader.path(), segments.get(segments.size() - 1));
+        try (FileHandle file = leader.files.open(last, FileSystem.Access.WRITE)) {
+            file.truncate(file.size() - 1);
+        }
+
+        assertThat(leader.tryOpen()).isInstanceOf(OpenResult.Damaged.class);
+    }
+
+    private void corruptNewestSnapshot() throws IOException {
         List<Long> snapshots = SegmentFiles.numbers(leader.files, leader.path(), SegmentFiles.SNAPSHOT);
         SmallFiles.replace(
                 leader.files,
                 SegmentFiles.snapshot(leader.path(), snapshots.get(snapshots.size() - 1)),
                 ByteBuffer.allocate(20));
-        leader.open();
-        commitAll(leader);
-
-        assertThat(leader.log.manifest()).isEqualTo(manifest);
-        assertThat(leader.log.logStartOffset()).isZero();
     }
 
     @Test

@@ -73,6 +73,9 @@ public final class Recovery {
     private long commitMark;
     private boolean isFromOlderSnapshot;
 
+    /** The index in the newest snapshot's name, even if that file is corrupt; 0 if there is none. */
+    private long newestSnapshotIndex;
+
     /** The files were durable as they were found. */
     private boolean isSynced;
     /** A snapshot of the log before a damaged segment, which those on the disk are to give way to; or null. */
@@ -160,6 +163,7 @@ public final class Recovery {
     private List<Snapshot> snapshots(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
         List<Snapshot> good = new ArrayList<>();
         List<Long> indexes = SegmentFiles.numbers(names, SegmentFiles.SNAPSHOT);
+        newestSnapshotIndex = indexes.isEmpty() ? 0 : indexes.get(indexes.size() - 1);
         for (int i = indexes.size() - 1; i >= 0 && (good.isEmpty() || !notes.isEmpty()); i--) {
             Path file = SegmentFiles.snapshot(directory, indexes.get(i));
             try {
@@ -314,7 +318,10 @@ public final class Recovery {
         boolean listed = state.segments().stream().anyMatch(segment -> segment.baseOffset() == firstPresent);
         if (listed) {
             droppedBelow = firstPresent;
-            state.removeSegmentsBelow(firstPresent);
+            if (!state.removeSegmentsBelow(firstPresent).isEmpty() && losses != Losses.ACCEPTED) {
+                // The corrupt snapshot dropped them, so the entries that allowed it are committed.
+                commitMark = Math.max(commitMark, newestSnapshotIndex);
+            }
         }
     }
 
