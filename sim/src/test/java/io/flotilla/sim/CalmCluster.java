@@ -17,7 +17,11 @@ import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
+import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +155,34 @@ final class CalmCluster {
     void run(long millis) {
         long until = world.now() + millis * (SimWorld.SECOND / 1_000);
         runUntil(() -> world.now() >= until);
+    }
+
+    /** Creates a topic with one partition on these brokers. */
+    void createTopic(String name, Integer... replicas) {
+        var topic = CreateTopicsRequest.Topic.builder()
+                .name(name)
+                .numPartitions(-1)
+                .replicationFactor((short) -1)
+                .assignments(List.of(new CreateTopicsRequest.Assignment(0, List.of(replicas))))
+                .build();
+        var create = CreateTopicsRequest.builder()
+                .topics(List.of(topic))
+                .timeoutMs(5_000)
+                .build();
+        assertThat(ask(create, CreateTopicsResponse.class, answer -> answer.topics()
+                        .get(0)
+                        .errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    /** Starts to move a topic's first partition to these brokers. */
+    void reassign(String topic, Integer... replicas) {
+        var target = new AlterPartitionReassignmentsRequest.Partition(0, List.of(replicas));
+        var move = AlterPartitionReassignmentsRequest.builder()
+                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(topic, List.of(target))))
+                .build();
+        assertThat(ask(move, AlterPartitionReassignmentsResponse.class, AlterPartitionReassignmentsResponse::errorCode))
+                .isEqualTo(ErrorCode.NONE);
     }
 
     /** Asks broker 3, and waits for the answer. */

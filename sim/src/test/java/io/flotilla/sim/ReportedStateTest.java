@@ -13,10 +13,6 @@ import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
-import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
-import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
-import io.flotilla.wire.message.CreateTopicsRequest;
-import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsResponse;
 import io.flotilla.wire.message.MetadataRequest;
@@ -44,19 +40,7 @@ class ReportedStateTest {
     private record State(int leader, List<Integer> inSync, List<Integer> offline) {}
 
     private void create(Integer... replicas) {
-        CreateTopicsRequest create = CreateTopicsRequest.builder()
-                .topics(List.of(CreateTopicsRequest.Topic.builder()
-                        .name("t")
-                        .numPartitions(-1)
-                        .replicationFactor((short) -1)
-                        .assignments(List.of(new CreateTopicsRequest.Assignment(0, List.of(replicas))))
-                        .build()))
-                .timeoutMs(5_000)
-                .build();
-        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
-                .isEqualTo(ErrorCode.NONE);
+        cluster.createTopic("t", replicas);
         assertThat(state(3)).isEqualTo(new State(replicas[0], List.of(replicas), List.of()));
     }
 
@@ -114,18 +98,6 @@ class ReportedStateTest {
                             .get(0)
                             .errorCode())));
         }
-    }
-
-    private void reassign(Integer... replicas) {
-        AlterPartitionReassignmentsRequest move = AlterPartitionReassignmentsRequest.builder()
-                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(
-                        "t", List.of(new AlterPartitionReassignmentsRequest.Partition(0, List.of(replicas))))))
-                .build();
-        assertThat(cluster.ask(
-                        move,
-                        AlterPartitionReassignmentsResponse.class,
-                        AlterPartitionReassignmentsResponse::errorCode))
-                .isEqualTo(ErrorCode.NONE);
     }
 
     private void throttleCopying(int bytesPerSecond) {
@@ -192,7 +164,7 @@ class ReportedStateTest {
             produce(1, 10_000);
         }
         throttleCopying(10_000);
-        reassign(1, 2, 4);
+        cluster.reassign("t", 1, 2, 4);
         cluster.broker(4).kill();
         cluster.broker(4).start();
         cluster.runUntil(cluster.broker(4)::isReady);
@@ -205,7 +177,7 @@ class ReportedStateTest {
         cluster.start(4);
         create(1, 2, 3);
         cluster.broker(4).kill();
-        reassign(1, staying, 4);
+        cluster.reassign("t", 1, staying, 4);
         cluster.broker(3).kill();
         cluster.broker(3).disk().replace();
         cluster.broker(3).start();

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
-import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
-import io.flotilla.wire.message.CreateTopicsRequest;
-import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.log.meta.LastStop;
+import io.flotilla.sim.world.SimBroker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,63 +21,105 @@ class ReturningReplicaTest {
     static final Seeds QUIET = new Seeds();
 
     private final CalmCluster cluster = new CalmCluster();
+    private int controller;
+    private int leader;
+    private int returning;
+    private PartitionId id;
+
+    @BeforeEach
+    void createTopic() {
+        cluster.start(3);
+        controller = cluster.leaderOf("__cluster_metadata-0");
+        // Broker 3 takes the test's requests, so it must stay connected.
+        returning = controller == 2 ? 1 : 2;
+        leader = 6 - controller - returning;
+        cluster.createTopic("t", leader, returning, controller);
+        cluster.runUntil(() -> cluster.image(returning).topic("t") != null);
+        id = new PartitionId(cluster.image(returning).topic("t").id(), 0);
+        cluster.runUntil(() -> cluster.leaderOf("t-0") == leader && replica() != null);
+    }
 
     @Test
     void opensAgainIfItReturnsWhileTheDiskHangs() {
-        cluster.start(3);
-        createTopic();
-        cluster.runUntil(() -> cluster.image(2).topic("t") != null);
-        PartitionId id = new PartitionId(cluster.image(2).topic("t").id(), 0);
-        cluster.runUntil(() -> cluster.leaderOf("t-0") == 1 && replicaOnSecond(id) != null);
-        Replica removed = replicaOnSecond(id);
-
-        cluster.broker(2).process().hangDisk();
-        reassign(1, 3);
-        cluster.runUntil(() -> !assignment().isHostedBy(2));
+        Replica removed = replica();
+        cluster.broker(returning).process().hangDisk();
+        cluster.reassign("t", leader, controller);
+        cluster.runUntil(() -> !assignmentOn(returning).isHostedBy(returning));
         cluster.run(100);
-        reassign(1, 2);
-        cluster.runUntil(() -> assignment().isHostedBy(2));
+        cluster.reassign("t", leader, returning);
+        cluster.runUntil(() -> assignmentOn(returning).isHostedBy(returning));
         cluster.run(100);
 
-        cluster.broker(2).process().resumeDisk();
-        cluster.runUntil(() -> !assignment().isHostedBy(3));
-        assertThat(replicaOnSecond(id)).isNotNull().isNotSameAs(removed);
+        cluster.broker(returning).process().resumeDisk();
+        cluster.runUntil(() -> !assignmentOn(returning).isHostedBy(controller));
+        assertThat(replica()).isNotNull().isNotSameAs(removed);
     }
 
-    private Replica replicaOnSecond(PartitionId id) {
-        return cluster.broker(2).broker().replicas().get(id);
+    /** The replica is a voter again by then. Without its log, the two voters could never form a majority. */
+    @Test
+    void keepsItsLogIfItHearsOfItsRemovalAfterItHasReturned() {
+        Replica removed = replica();
+        cluster.reassign("t", leader, controller);
+        cluster.runUntil(() -> !assignmentOn(controller).isHostedBy(returning));
+        cutOffFromController();
+        cluster.reassign("t", leader, returning);
+        cluster.runUntil(() -> assignmentOn(controller).replicas().equals(List.of(leader, returning)));
+        assertThat(replica()).isSameAs(removed);
+
+        cluster.network.unblockAll();
+        cluster.runUntil(() -> replica() != null && replica() != removed);
+        assertThat(replica().group().core().isForgetful()).isFalse();
+        cluster.reassign("t", leader, returning, controller);
+        cluster.runUntil(() -> assignmentOn(controller).origin().contains(controller));
     }
 
-    private Assignment assignment() {
-        return cluster.image(2).topic("t").assignments().get(0);
+    @Test
+    void stopsCleanlyWhileItWaitsToConfirmItsRemoval() throws IOException {
+        SimBroker broker = cluster.broker(returning);
+        cluster.reassign("t", leader, controller);
+        cluster.runUntil(() -> !assignmentOn(returning).isHostedBy(returning));
+        cutOffFromController();
+        cluster.run(100);
+        assertThat(replica()).isNull();
+        assertThat(hasLog()).isTrue();
+
+        broker.stop();
+        cluster.runUntil(() -> !broker.isRunning());
+        assertThat(LastStop.read(broker.disk().files(), Path.of("/data"))).isEqualTo(LastStop.CLEAN);
+        cluster.network.unblockAll();
+        broker.start();
+        cluster.runUntil(() -> broker.isReady() && !hasLog());
     }
 
-    private void createTopic() {
-        var topic = CreateTopicsRequest.Topic.builder()
-                .name("t")
-                .numPartitions(-1)
-                .replicationFactor((short) -1)
-                .assignments(List.of(new CreateTopicsRequest.Assignment(0, List.of(1, 2, 3))))
-                .build();
-        var create = CreateTopicsRequest.builder()
-                .topics(List.of(topic))
-                .timeoutMs(5_000)
-                .build();
-        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
-                        .get(0)
-                        .errorCode()))
-                .isEqualTo(ErrorCode.NONE);
+    @Test
+    void deletesItsLogOnceItCanConfirmItsRemoval() {
+        cluster.reassign("t", leader, controller);
+        cluster.runUntil(() -> !assignmentOn(returning).isHostedBy(returning));
+        cutOffFromController();
+        cluster.run(10_000);
+        assertThat(hasLog()).isTrue();
+
+        cluster.network.unblockAll();
+        cluster.runUntil(() -> !hasLog());
     }
 
-    private void reassign(Integer... replicas) {
-        var target = new AlterPartitionReassignmentsRequest.Partition(0, List.of(replicas));
-        var move = AlterPartitionReassignmentsRequest.builder()
-                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic("t", List.of(target))))
-                .build();
-        assertThat(cluster.ask(
-                        move,
-                        AlterPartitionReassignmentsResponse.class,
-                        AlterPartitionReassignmentsResponse::errorCode))
-                .isEqualTo(ErrorCode.NONE);
+    private void cutOffFromController() {
+        cluster.network.block(SimBroker.host(controller), SimBroker.host(returning));
+    }
+
+    private boolean hasLog() {
+        try {
+            return cluster.broker(returning).disk().files().exists(Path.of("/data/t-0"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Replica replica() {
+        return cluster.broker(returning).broker().replicas().get(id);
+    }
+
+    private Assignment assignmentOn(int broker) {
+        return cluster.image(broker).topic("t").assignments().get(0);
     }
 }

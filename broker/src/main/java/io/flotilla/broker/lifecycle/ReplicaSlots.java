@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,9 @@ final class ReplicaSlots {
 
     /** Replicas on their way out, by directory: another topic of the same name waits for its place. */
     private final Map<String, CompletableFuture<Void>> removals = new LinkedHashMap<>();
+
+    /** For each replica in {@link #vacateIf} whose log is still open: the answer that it waits for, and when the log has closed. */
+    private final Map<CompletableFuture<Boolean>, CompletableFuture<Void>> undecided = new LinkedHashMap<>();
 
     /** The last replica that {@link #allOpened} found opening, or null. Until it opens, polls need not look at the others. */
     private PartitionId awaited;
@@ -102,13 +106,37 @@ final class ReplicaSlots {
      * @param putAway blocks; throws {@link UncheckedIOException} where no files can be opened now, or there is no room
      */
     void vacate(PartitionId id, Slot slot, Closing closing, Runnable putAway) {
+        reserve(slot, close(id, slot, closing).thenCompose(nothing -> inBackground(putAway)));
+    }
+
+    /**
+     * Takes a replica out of its group, and only then asks whether to delete it. If not, or if the broker stops first, its log
+     * closes and stays. Another log of this name waits, as with {@link #vacate}.
+     */
+    void vacateIf(PartitionId id, Slot slot, Supplier<CompletableFuture<Boolean>> shouldDelete, Runnable delete) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        close(id, slot, ReplicaSlots::leaveGroup)
+                .thenCompose(nothing -> shouldDelete.get())
+                .thenAccept(answer::complete);
+        CompletableFuture<Void> closed =
+                answer.thenCompose(deletes -> close(id, slot, deletes ? Replica::discard : Replica::close));
+        undecided.put(answer, closed);
+        closed.thenRunAsync(() -> undecided.remove(answer), loop);
+        reserve(slot, closed.thenCompose(nothing -> answer.join() ? inBackground(delete) : closed));
+    }
+
+    private static CompletableFuture<Void> leaveGroup(Replica replica) {
+        replica.leave();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Keeps other logs of this name from opening until a removal ends. */
+    private void reserve(Slot slot, CompletableFuture<Void> removal) {
         String name = slot.logId().directoryName();
-        CompletableFuture<Void> over = close(id, slot, closing)
-                .thenCompose(nothing -> inBackground(putAway))
-                .exceptionally(failure -> {
-                    LOG.error("Failed to remove {}; its files stay: {}", name, failure.toString());
-                    return null;
-                });
+        CompletableFuture<Void> over = removal.exceptionally(failure -> {
+            LOG.error("Failed to remove {}; its files stay: {}", name, failure.toString());
+            return null;
+        });
         removals.put(name, over);
         over.thenRunAsync(() -> removals.remove(name, over), loop);
     }
@@ -148,9 +176,10 @@ final class ReplicaSlots {
 
     /** Closes all replicas and completes once their logs are closed. */
     CompletableFuture<Void> closeAll() {
-        List<CompletableFuture<Void>> closed = new ArrayList<>();
+        List<CompletableFuture<Void>> closed = new ArrayList<>(undecided.values());
         slots.forEach((id, slot) -> closed.add(close(id, slot, Replica::close)));
         slots.clear();
+        undecided.keySet().forEach(answer -> answer.complete(false));
         return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
     }
 }

@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replicas {
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
+    private static final long REFRESH_RETRY_MS = 1_000;
 
     /** Asks what a topic's configuration is, all layers considered. */
     public interface TopicSettings extends BiFunction<TopicInfo, MetadataImage, TopicConfig> {}
@@ -242,7 +243,7 @@ public final class Replicas {
             TopicInfo topic = image.topic(id.topicId());
             if (topic == null && image.isDeleted(id.topicId())) {
                 slots.remove(id);
-                remove(id, slot, "its topic was deleted");
+                slots.vacate(id, slot, Replica::discard, () -> delete(id, slot, "its topic was deleted"));
             } else if (topic == null || !topic.hasPartition(id.partition())) {
                 // An image that comes from a snapshot can lack a partition without recording its deletion.
                 slots.remove(id);
@@ -252,7 +253,11 @@ public final class Replicas {
                 if (isDoubtful) {
                     setAside(id, slot, FoundLogs.MAY_HAVE_MOVED_HERE);
                 } else {
-                    remove(id, slot, "its partition is assigned to other brokers");
+                    slots.vacateIf(
+                            id,
+                            slot,
+                            () -> isStillElsewhere(id),
+                            () -> delete(id, slot, "its partition is assigned to other brokers"));
                 }
             } else if (isToBeMadeAnew(slot, topic.assignments().get(id.partition()))) {
                 slots.remove(id);
@@ -427,12 +432,16 @@ public final class Replicas {
         return opened;
     }
 
-    private void remove(PartitionId id, Slot slot, String why) {
-        slots.vacate(id, slot, Replica::discard, () -> {
-            LogDirectory holding = directories.holding(slot.logId());
-            FoundLogs.delete(holding == null ? slot.directory() : holding, slot.logId(), why, logBursts());
-            obstacles.remove(id);
-        });
+    /** Asks current metadata. If this broker's image lags, the partition may have moved back and made the replica a voter again. */
+    private CompletableFuture<Boolean> isStillElsewhere(PartitionId id) {
+        return Retry.run(loop, REFRESH_RETRY_MS, opener.assignments()::refreshed, failure -> true)
+                .thenApplyAsync(nothing -> !isWanted(id), loop);
+    }
+
+    private void delete(PartitionId id, Slot slot, String why) {
+        LogDirectory holding = directories.holding(slot.logId());
+        FoundLogs.delete(holding == null ? slot.directory() : holding, slot.logId(), why, logBursts());
+        obstacles.remove(id);
     }
 
     private void setAside(PartitionId id, Slot slot, String why) {

@@ -365,7 +365,11 @@ public final class Replica extends ReplicaView {
         return log.discard();
     }
 
-    private void leave() {
+    /** Leaves the group for good. The log stays open until {@link #close} or {@link #discard}. */
+    public void leave() {
+        if (closed) {
+            return;
+        }
         closed = true;
         forcedSyncs.stop();
         shard.host().close(group.id());
