@@ -103,6 +103,7 @@ public final class Oracle {
 
     /** What a replica has shown in its present life. */
     private static final class Seen {
+        final SimBroker machine;
         final Replica replica;
         final Truth truth;
         long committed;
@@ -121,7 +122,8 @@ public final class Oracle {
         /** The configuration at the previous event. */
         Configuration configuration;
 
-        Seen(Replica replica, Truth truth) {
+        Seen(SimBroker machine, Replica replica, Truth truth) {
+            this.machine = machine;
             this.replica = replica;
             this.truth = truth;
         }
@@ -130,7 +132,7 @@ public final class Oracle {
     /** A broker cannot tell a read that fails once from a bad sector. Either way it stops the replica and opens it again. */
     private static boolean hasUnreadableEnd(SimBroker machine, Replica replica) {
         return (machine.disk().hasHadBadSectors() || machine.hasFailedToRead())
-                && replica.failure().contains("the end of its last segment cannot be read");
+                && replica.failure().contains(SimBroker.UNREADABLE_END);
     }
 
     /** Inspects all replicas of a broker. */
@@ -155,9 +157,9 @@ public final class Oracle {
             int position = 0;
             for (Replica replica : broker.replicas().all()) {
                 if (position == last.size()) {
-                    last.add(seen(replica));
+                    last.add(seen(machine, replica));
                 } else if (last.get(position).replica != replica) {
-                    last.set(position, seen(replica));
+                    last.set(position, seen(machine, replica));
                 }
                 if (wanted.test(replica)) {
                     look(machine, replica, last.get(position));
@@ -172,12 +174,12 @@ public final class Oracle {
         return new ArrayList<>();
     }
 
-    private Seen seen(Replica replica) {
+    private Seen seen(SimBroker machine, Replica replica) {
         Seen before = seen.get(replica);
         if (before == null) {
             Truth truth = truths.computeIfAbsent(replica.id(), id -> new Truth());
             newest.put(replica.name(), truth);
-            before = new Seen(replica, truth);
+            before = new Seen(machine, replica, truth);
             seen.put(replica, before);
         }
         return before;
@@ -236,8 +238,13 @@ public final class Oracle {
             Replica follower = other == null || !other.isRunning()
                     ? null
                     : other.broker().replicas().get(leader.id());
-            // Otherwise the answer that the leader went by may be one of an earlier process.
-            boolean follows = follower != null && follower.isServing() && follower.leaderId() == machine.id();
+            // Otherwise the leader may have gone by a late answer of an earlier process, or of a log that was set
+            // aside.
+            boolean follows = follower != null
+                    && follower.isServing()
+                    && follower.leaderId() == machine.id()
+                    && (!follower.group().core().isForgetful()
+                            || core.forgetfulPeers().contains(node));
             // One event can add an outgoing voter and then end the joint configuration.
             boolean votes = earlier.isVoter(node) || core.configuration().isVoter(node);
             if (!votes || follows && follower.group().core().status().durableIndex() < needed) {
@@ -348,7 +355,7 @@ public final class Oracle {
 
     /** A consumer was sent a batch. */
     public void fetched(Partition partition, RecordBatch batch) {
-        if (batch.lastOffset() >= highWatermark(partition)) {
+        if (!isCommitted(partition, batch.lastOffset())) {
             world.fail(
                     partition + ": a consumer got offset " + batch.lastOffset() + ", but no more than "
                             + highWatermark(partition) + " are committed",
@@ -358,12 +365,25 @@ public final class Oracle {
 
     /** A producer was told that its records up to this offset are kept. */
     public void acknowledged(Partition partition, long offset) {
-        if (offset >= highWatermark(partition)) {
+        if (!isCommitted(partition, offset)) {
             world.fail(
                     partition + ": offset " + offset + " was acknowledged, but no more than " + highWatermark(partition)
                             + " are committed",
                     null);
         }
+    }
+
+    private boolean isCommitted(Partition partition, long offset) {
+        if (offset >= highWatermark(partition)) {
+            // A broker stops listing a replica before it closes it, and the replica may commit in between.
+            Truth truth = newest.get(partition.toString());
+            for (Seen before : seen.values()) {
+                if (before.truth == truth && before.replica.log().committedIndex() > before.committed) {
+                    committed(before.machine, before.replica, before);
+                }
+            }
+        }
+        return offset < highWatermark(partition);
     }
 
     /** A producer was given an id. */

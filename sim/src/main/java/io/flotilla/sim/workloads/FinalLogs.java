@@ -23,9 +23,13 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /** Reads what every replica holds in the end, and adds it to the history. */
@@ -37,7 +41,9 @@ public final class FinalLogs {
     private final SimWorld world;
     private final SimCluster cluster;
     private final BooleanSupplier atRest;
-    private int reading;
+    /** The partitions that are still being read. */
+    private final Map<PartitionId, Round> rounds = new LinkedHashMap<>();
+
     /** Where the metadata log ended when reading began. Its leader may append a snapshot while the replicas are read. */
     private long metadataEnd;
 
@@ -52,10 +58,16 @@ public final class FinalLogs {
     /** Begins to read; done when {@link #isDone}. */
     public void read() {
         metadataEnd = cluster.broker(1).broker().replicas().metadata().highWatermark();
+        read(id -> true);
+    }
+
+    private void read(Predicate<PartitionId> wanted) {
         for (SimBroker broker : cluster.all()) {
             for (Replica replica : broker.broker().replicas().all()) {
-                reading++;
-                new Reading(broker, replica).start();
+                if (wanted.test(replica.id())) {
+                    rounds.computeIfAbsent(replica.id(), Round::new).expect(replica);
+                    new Reading(broker, replica).start();
+                }
             }
         }
     }
@@ -82,7 +94,51 @@ public final class FinalLogs {
     }
 
     public boolean isDone() {
-        return reading == 0;
+        return rounds.isEmpty();
+    }
+
+    /** One read of every replica of a partition. */
+    private final class Round {
+        private final PartitionId id;
+        private final List<Event.ReplicaLog> logs = new ArrayList<>();
+        private int replicas;
+        private long endAtStart;
+
+        Round(PartitionId id) {
+            this.id = id;
+        }
+
+        void expect(Replica replica) {
+            replicas++;
+            endAtStart = Math.max(endAtStart, replica.highWatermark());
+        }
+
+        void add(Event.ReplicaLog log) {
+            logs.add(log);
+            if (logs.size() < replicas) {
+                return;
+            }
+            LongSummaryStatistics ends =
+                    logs.stream().mapToLong(Event.ReplicaLog::end).summaryStatistics();
+            if (ends.getMin() < ends.getMax() && ends.getMax() > endAtStart) {
+                // A coordinator wrote between the reads: the sessions of the stopped clients time out.
+                repeatAtRest();
+            } else {
+                logs.forEach(history::add);
+                rounds.remove(id);
+            }
+        }
+
+        private void repeatAtRest() {
+            world.after(LOOK_AGAIN_MS * SimWorld.MILLIS, () -> {
+                if (atRest.getAsBoolean()) {
+                    rounds.remove(id);
+                    read(id::equals);
+                } else {
+                    repeatAtRest();
+                }
+            });
+        }
     }
 
     private final class Reading {
@@ -226,15 +282,15 @@ public final class FinalLogs {
             int dash = replica.name().lastIndexOf('-');
             Partition partition = new Partition(
                     replica.name().substring(0, dash), replica.id().partition());
-            history.add(new Event.ReplicaLog(
-                    "broker " + broker.id(),
-                    partition,
-                    start,
-                    end,
-                    records.stream()
-                            .filter(record -> record.offset() >= start && record.offset() < limit)
-                            .toList()));
-            reading--;
+            rounds.get(replica.id())
+                    .add(new Event.ReplicaLog(
+                            "broker " + broker.id(),
+                            partition,
+                            start,
+                            end,
+                            records.stream()
+                                    .filter(record -> record.offset() >= start && record.offset() < limit)
+                                    .toList()));
         }
     }
 }

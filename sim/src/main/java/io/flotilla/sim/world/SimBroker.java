@@ -6,11 +6,15 @@ import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Rules;
+import io.flotilla.log.dir.LogDirectory;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** A machine with a disk, and the broker that runs on it, most of the time. */
 public final class SimBroker {
+    /** In the failure of a log whose broker took a failed read for a bad sector. */
+    public static final String UNREADABLE_END = "the end of its last segment cannot be read";
+
     private final Subnet subnet;
     private final int id;
     private final SimWorld world;
@@ -239,14 +243,21 @@ public final class SimBroker {
         broker.stop();
     }
 
+    private boolean hasUnreadableMetadata() {
+        return broker.replicas().directories().opened().stream()
+                .map(LogDirectory::failure)
+                .anyMatch(failure -> failure != null && failure.message().contains(UNREADABLE_END));
+    }
+
     /** The process has ended by itself. */
     private void exited(SimProcess ended) {
         world.after(0, () -> {
             if (process == ended) {
                 // One that cannot read its logs while it starts gives up, as at the limit of its open files.
-                boolean couldNotStart = hasFailedToRead() && !isReady();
+                // So does one that cannot read the end of its metadata log.
+                boolean couldNotRead = hasFailedToRead() && (!isReady() || hasUnreadableMetadata());
                 boolean isRetired = decommissioned.getAsBoolean();
-                if (!stopping && !isRetired && hasGoodDisk() && !couldNotStart && disk.shortages() == shortagesBefore) {
+                if (!stopping && !isRetired && hasGoodDisk() && !couldNotRead && disk.shortages() == shortagesBefore) {
                     world.fail(name() + " has stopped though nobody told it to", null);
                 }
                 world.note(name() + " has stopped");
