@@ -141,6 +141,13 @@ public final class Reconciler {
             }
             return;
         }
+        if (next.isJoint()
+                && !Quorum.isQuorum(next, node -> !core.forgetfulPeers().contains(node))) {
+            // The entry could not commit, and its new incarnations would void the old logs if their disks came back.
+            publish(current, Step.CATCHING_UP, "a majority of " + current.voters() + " that has not lost its data");
+            giveSlotBack();
+            return;
+        }
         if (next.isJoint() && !isMajorityThere(next.voters())) {
             publish(current, Step.CATCHING_UP, "a majority of " + next.voters() + " to be reachable and up to date");
             giveSlotBack();
