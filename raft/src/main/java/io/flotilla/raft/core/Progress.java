@@ -105,9 +105,9 @@ final class Progress {
     }
 
     /** Returns true once whenever a learner has caught up. */
-    boolean hasJustCaughtUp(long commitIndex) {
+    boolean hasJustCaughtUp(boolean isCaughtUpLearner) {
         boolean before = wasCaughtUp;
-        wasCaughtUp = !voter && isCaughtUp(commitIndex);
+        wasCaughtUp = isCaughtUpLearner;
         return wasCaughtUp && !before;
     }
 

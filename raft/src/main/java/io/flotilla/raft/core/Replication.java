@@ -87,7 +87,7 @@ final class Replication {
             checkWithinLog(from, Math.max(response.verifiedIndex(), response.durableIndex()));
             peer.accepted(response.verifiedIndex(), response.durableIndex());
             stream(peer);
-            hasNews |= peer.hasJustCaughtUp(log.commitIndex());
+            hasNews |= peer.hasJustCaughtUp(!peer.isVoter() && isCaughtUp(peer));
             return;
         }
         long limit = Math.min(response.hintIndex(), response.rejectedIndex() - 1);
@@ -133,7 +133,17 @@ final class Replication {
     /** True if {@code node} follows closely enough to vote, or to lead. */
     boolean isCaughtUp(int node) {
         Progress peer = find(node);
-        return peer != null && peer.isCaughtUp(log.commitIndex());
+        return peer != null && isCaughtUp(peer);
+    }
+
+    /**
+     * A learner must also have acknowledged the configuration. One that returns to the group may discard its old log when it gets that
+     * entry ({@link RaftCore#isAddedBackBy}), and a voter that does so can cost the group its majority.
+     */
+    private boolean isCaughtUp(Progress peer) {
+        return peer.isCaughtUp(log.commitIndex())
+                && (peer.isVoter()
+                        || peer.matchIndex() >= log.latestConfiguration().index());
     }
 
     void forgetNews() {

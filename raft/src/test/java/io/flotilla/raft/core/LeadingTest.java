@@ -279,6 +279,27 @@ class LeadingTest {
         assertThat(core.isCaughtUp(2)).isFalse();
     }
 
+    /** A replica that returns with an old log may discard it on that entry, and must not be a voter by then. */
+    @Test
+    void aLearnerIsPromotedOnlyAfterItAcknowledgesTheEntryThatAddsIt() {
+        Configuration joint = new Configuration(NodeSet.of(1, 4), NodeSet.EMPTY, NodeSet.of(1, 2, 3));
+        RaftCore core = leader();
+        core.proposeConfiguration(LEARNING_FOUR);
+        core.nodeUp(4);
+        drain(core);
+        core.step(2, AppendResponse.accepted(1, 2, 2));
+        core.step(4, AppendResponse.rejected(1, 2, 1, 1));
+        drain(core);
+
+        core.step(4, AppendResponse.accepted(1, 1, 1));
+        drain(core);
+        assertThat(peer(core, 4).nextIndex()).as("the entry is on its way").isEqualTo(3);
+        assertThat(core.proposeConfiguration(joint)).isEqualTo(new ChangeResult.Refused("node 4 has not caught up"));
+
+        core.step(4, AppendResponse.accepted(1, 2, 2));
+        assertThat(core.proposeConfiguration(joint)).isInstanceOf(ChangeResult.Accepted.class);
+    }
+
     /** The entry that names its new incarnation is a change of the members, though they stay the same. */
     @Test
     void aLearnerThatLostItsMemoryWaitsLikeAnyOtherChange() {
