@@ -198,8 +198,8 @@ public final class LogCompaction {
     }
 
     /**
-     * How many of the first segments a snapshot lists as closed that is written before anything that is queued from now on:
-     * recovery must not take a compacted segment for one that was being written.
+     * How many of the first segments the newest snapshot {@linkplain PendingSnapshots#listedIndex lists}. Recovery must not take a compacted
+     * segment for one that was being written, and it recognizes a merged segment by a size that differs from the listed one.
      */
     private int listed(int end) {
         LogState state = log.state();
@@ -247,6 +247,7 @@ public final class LogCompaction {
         int from = log.isClosed() ? -1 : find(compacted);
         if (from >= 0) {
             log.state().compacted(from, from + compacted.replaced().size(), compacted.state());
+            snapshots.compactedFrom(compacted.state().baseIndex());
             snapshots.take(log.state(), List.of());
             snapshots.writeCommitted(log.state().committedIndex(), writer);
         }

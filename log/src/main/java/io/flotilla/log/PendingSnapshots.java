@@ -16,8 +16,12 @@ import java.util.concurrent.Executor;
  * Not thread-safe.
  */
 final class PendingSnapshots {
-    /** @param listedIndex index of the last entry of the segments that are closed in it */
-    private record Pending(long index, long listedIndex, byte[] bytes, List<Long> dropped) {}
+    /** @param listedIndex index up to which it lists the segments as closed, and with their present sizes */
+    private record Pending(long index, long listedIndex, byte[] bytes, List<Long> dropped) {
+        Pending listingUpTo(long limit) {
+            return new Pending(index, Math.min(listedIndex, limit), bytes, dropped);
+        }
+    }
 
     private final Deque<Pending> queue = new ArrayDeque<>(0);
     private final Executor remover;
@@ -26,7 +30,7 @@ final class PendingSnapshots {
 
     /**
      * @param remover frees the space of segments, in the background
-     * @param listedIndex index of the last entry of the segments that are closed in the newest snapshot that is written
+     * @param listedIndex see {@link #listedIndex()}
      */
     PendingSnapshots(Executor remover, long listedIndex, LogRules rules) {
         this.rules = rules;
@@ -65,11 +69,19 @@ final class PendingSnapshots {
     }
 
     /**
-     * Index of the last entry of the segments that are closed in the newest snapshot that is written, or will be before anything
-     * that is queued from now on.
+     * Index up to which the newest snapshot lists the segments as closed, and with their present sizes. That snapshot is written, or will
+     * be before anything that is queued from now on.
      */
     long listedIndex() {
         return listedIndex;
+    }
+
+    /** Compaction has replaced the segment that begins at this index, so all snapshots so far list its old size. */
+    void compactedFrom(long baseIndex) {
+        listedIndex = Math.min(listedIndex, baseIndex - 1);
+        for (int i = queue.size(); i > 0; i--) {
+            queue.add(queue.remove().listingUpTo(baseIndex - 1));
+        }
     }
 
     /** Forgets those that stand for entries just truncated; what they were to drop is dropped with one of the state now. */

@@ -2,12 +2,15 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.compact.CompactionPlan;
 import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.compact.Retention;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.model.SegmentInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -211,6 +214,53 @@ class CompactionSwapTest extends CompactedLog {
         }
         fixture.open();
         assertThat(records()).containsExactly("0..0", "a=2");
+    }
+
+    /** Recovery recognizes a merged segment by its size, and a snapshot from before the last swap lists an earlier size. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrashDuringAMergeThatRestoresAnEarlierSizeLeavesNoOverlap(boolean restartsFirst) throws IOException {
+        append("a", "x".repeat(661));
+        roll();
+        append("a", "y".repeat(600));
+        roll();
+        long firstSize = fixture.log.segments().get(0).sizeInBytes();
+        append("b", "uncommitted, so the snapshot of the first swap waits");
+        try (Compactor compactor = new Compactor(fixture.disk, plan(0, EVERYWHERE))) {
+            fixture.await(swapNext(compactor));
+        }
+        if (restartsFirst) {
+            fixture.kill();
+            fixture.open();
+        }
+
+        CompactionPlan plan = plan(0, EVERYWHERE);
+        if (plan == null) {
+            fixture.log.committed(fixture.log.lastIndex());
+            plan = plan(0, EVERYWHERE);
+        }
+        try (Compactor compactor = new Compactor(fixture.disk, plan)) {
+            swapNext(compactor);
+            killBeforeTheMergedSegmentIsRemoved();
+        }
+        fixture.open();
+        assertThat(fixture.log.segments().get(0).sizeInBytes()).isEqualTo(firstSize);
+        assertThat(fixture.log.segments()).extracting(SegmentInfo::baseOffset).containsExactly(0L, 2L);
+    }
+
+    private CompletableFuture<Boolean> swapNext(Compactor compactor) throws IOException {
+        return fixture.log.compaction().swap(((Compactor.Progress.Compacted) compactor.step(1 << 20)).segment());
+    }
+
+    private void killBeforeTheMergedSegmentIsRemoved() {
+        fixture.disk.setFaults((operation, path) -> {
+            if (path.endsWith("00000000000000000001.log")) {
+                throw new IOException("killed");
+            }
+        });
+        fixture.tasks.runBackground();
+        fixture.kill();
+        fixture.disk.setFaults(Faults.none());
     }
 
     @Test

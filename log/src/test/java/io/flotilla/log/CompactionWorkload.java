@@ -169,6 +169,8 @@ final class CompactionWorkload {
             if (fixture.log.compaction().backlog(fixture.now, 0).dirtyBytes() == 0) {
                 return;
             }
+            // The next compaction waits for this one's snapshot.
+            commit();
         }
         throw new AssertionError("compaction does not come to an end");
     }

@@ -55,7 +55,7 @@ public final class LogState {
     private long lastIndex;
     private long endOffset;
     private long committedIndex;
-    private final long listedIndex;
+    private long listedIndex;
 
     /** The parts of a snapshot that change when a log does more than elect leaders. */
     private record Outline(long logStartOffset, long endOffset, int segments, CompactionMarks compaction) {}
@@ -156,7 +156,7 @@ public final class LogState {
         return committedIndex;
     }
 
-    /** Index of the last entry of the segments that were closed in the snapshot that this was restored from. */
+    /** Index up to which the snapshot that this was restored from lists the segments as closed, and with their present sizes. */
     public long listedIndex() {
         return listedIndex;
     }
@@ -380,6 +380,7 @@ public final class LogState {
                 .max()
                 .orElseThrow());
         segments.replaceClosed(from, to, merged);
+        listedIndex = Math.min(listedIndex, state.baseIndex() - 1);
         altered(endOffsetOf(from));
     }
 
