@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Uploads, retention and sweeps in a cluster. {@link TierOracle} checks every step. */
 class TieredStorageTest {
@@ -78,6 +79,28 @@ class TieredStorageTest {
         tier.store.heal();
         tier.check();
         assertThat(tier.log().localStartOffset()).isPositive();
+    }
+
+    static List<Map<String, String>> waysToStopUploads() {
+        return List.of(
+                Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"),
+                Map.of("remote.log.copy.disable", "true", "local.retention.bytes", "-2", "local.retention.ms", "-2"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("waysToStopUploads")
+    void orphansAreSweptIfUploadsStopBeforeTheFirstOneCommits(Map<String, String> settings) {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.store.fail(1);
+        tier.write(12);
+        assertThat(tier.set(settings)).isEqualTo(ErrorCode.NONE);
+        tier.cluster.run(1_000);
+        assertThat(tier.store.objects().keySet()).anyMatch(key -> key.endsWith(".records"));
+
+        tier.store.heal();
+        tier.check();
+        assertThat(tier.log().manifest().isUsed()).isFalse();
+        assertThat(tier.store.objects().keySet()).noneMatch(key -> key.endsWith(".records"));
     }
 
     @Test

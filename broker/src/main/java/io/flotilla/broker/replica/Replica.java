@@ -298,7 +298,7 @@ public final class Replica extends ReplicaView {
 
     private void updateDuties() {
         setDuty(Duty.COMPACTION, config.compact() && log.compaction().hasClosedSegments());
-        setDuty(Duty.TIERING, isTiered());
+        setDuty(Duty.TIERING, mayHaveObjects());
         setDuty(Duty.TRANSACTIONS, lastStableOffset < highWatermark);
     }
 

@@ -146,6 +146,11 @@ public abstract class ReplicaView implements LedPartition {
         return hasManifest || config.tiering().uploads();
     }
 
+    /** Whether the object store may hold objects of the partition. An upload that timed out leaves one even without a manifest. */
+    public final boolean mayHaveObjects() {
+        return hasManifest || config.tiering().enabled() || config.tiering().discards();
+    }
+
     /** The size of its segments, as of a few seconds ago. */
     public final long sizeBytes() {
         return sizeBytes;

@@ -34,6 +34,9 @@ final class ManifestBackup implements Job {
 
     @Override
     public boolean isDue() {
+        if (!leader.replica().isTiered()) {
+            return false;
+        }
         return log.logStartOffset() != savedStart
                 || (log.manifest().endOffset() != savedEnd && services.elapsedMs() >= dueMs);
     }

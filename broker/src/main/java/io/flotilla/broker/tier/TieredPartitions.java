@@ -57,7 +57,7 @@ public final class TieredPartitions {
         partitions.values().removeIf(partition -> hasEnded(partition.leader()));
         Gauges sum = Gauges.NONE;
         for (Replica replica : replicas.get()) {
-            if (replica.isLeading() && replica.isTiered()) {
+            if (replica.isLeading() && replica.mayHaveObjects()) {
                 TieredPartition partition = partitions.computeIfAbsent(replica.id(), id -> create(replica));
                 replica.loop().execute(partition::poll);
                 sum = sum.plus(partition.gauges());

@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A topic's settings for tiered storage.
  *
+ * @param enabled {@code remote.storage.enable}
  * @param uploads new records go to the object store, and local retention applies
  * @param discards tiering is switched off, and the objects are to be deleted
  * @param localRetentionMs {@code local.retention.ms}, or {@code retention.ms} where it defers to that
@@ -16,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Tiering(
+        boolean enabled,
         boolean uploads,
         boolean discards,
         long localRetentionMs,
@@ -39,6 +41,7 @@ public record Tiering(
                 TopicProperties.LOCAL_RETENTION_BYTES.value(topic, layers),
                 TopicProperties.RETENTION_BYTES.value(topic, layers));
         return new Tiering(
+                enabled,
                 enabled && !compacted && !TopicProperties.REMOTE_COPY_DISABLE.value(topic, layers),
                 !enabled && TopicProperties.REMOTE_DELETE_ON_DISABLE.value(topic, layers),
                 localMs,

@@ -4,7 +4,7 @@ package io.flotilla.broker.replica.upkeep;
 public enum Duty {
     /** The topic is compacted, and the log has closed segments. */
     COMPACTION,
-    /** The partition uploads records to the object store, or ever did. */
+    /** The object store may hold objects of the partition. */
     TIERING,
     /** A transaction holds the last stable offset back. */
     TRANSACTIONS
