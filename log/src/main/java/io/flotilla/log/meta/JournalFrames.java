@@ -1,6 +1,7 @@
 package io.flotilla.log.meta;
 
 import io.flotilla.log.fs.BitFlip;
+import io.flotilla.log.fs.TornTail;
 import io.flotilla.log.model.GroupId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -98,12 +99,12 @@ final class JournalFrames {
      * @param target given each group's state, or null to forget the group; later ones replace earlier ones
      */
     static Replayed replay(byte[] content, LastStop lastStop, BiConsumer<GroupId, GroupState> target) {
-        ByteBuffer in = ByteBuffer.wrap(content);
+        ByteBuffer in = ByteBuffer.wrap(content.clone());
         long damaged = -1;
         long synced = 1;
         while (in.hasRemaining()) {
             int start = in.position();
-            if (frameLength(in, start) < 0) {
+            if (frameLength(in, start) < 0 && !(start >= synced && restoreTail(in, start, lastStop))) {
                 if (start >= synced && isTorn(in, start, lastStop)) {
                     return new Replayed(damaged < 0 ? start : damaged, damaged >= 0);
                 }
@@ -125,13 +126,29 @@ final class JournalFrames {
 
     /** Whether a frame that is not whole was being written when the process ended. */
     private static boolean isTorn(ByteBuffer in, int bad, LastStop lastStop) {
+        return !isKnownSynced(in, bad)
+                && (lastStop.mayHaveLostSectors() || lastStop == LastStop.KILLED && endsWithin(in, bad))
+                && !isWholeButForOneBit(in, bad);
+    }
+
+    /** Whether a later frame says that this one had been synced. */
+    private static boolean isKnownSynced(ByteBuffer in, int bad) {
         for (int at = nextFrame(in, bad + 1); at < in.limit(); at = nextFrame(in, at + 1)) {
             if (in.getLong(at + CHECKED_FROM) > bad) {
-                return false;
+                return true;
             }
         }
-        return (lastStop.mayHaveLostSectors() || lastStop == LastStop.KILLED && endsWithin(in, bad))
-                && !isWholeButForOneBit(in, bad);
+        return false;
+    }
+
+    /** Returns whether the frame had a {@link TornTail}, and is whole now. */
+    private static boolean restoreTail(ByteBuffer in, int bad, LastStop lastStop) {
+        if (!lastStop.mayHaveLostSectors() || in.limit() - bad < HEADER || isKnownSynced(in, bad)) {
+            return false;
+        }
+        int count = in.getInt(bad + COUNT);
+        return isCount(count, in.limit() - bad)
+                && TornTail.restore(in.array(), bad, bad + HEADER + count * GROUP, () -> frameLength(in, bad) > 0);
     }
 
     /** Whether a frame is all there, but for one bit of it. */

@@ -3,6 +3,7 @@ package io.flotilla.log.redo;
 import io.flotilla.log.fs.BitFlip;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.TornTail;
 import io.flotilla.log.model.GroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -93,7 +94,7 @@ public final class RedoLap {
         int at = 0;
         for (int number = 0; lap != NONE && at >= 0; ) {
             boolean isNext = isFrameOf(at, number);
-            if (isNext && isWhole(at)) {
+            if (isNext && (isWhole(at) || restoreTail(at, number))) {
                 readFrame(at, number);
                 frames++;
                 at += (int) RedoFrame.size(0, content.getInt(at + RedoFrame.LENGTH));
@@ -146,6 +147,14 @@ public final class RedoLap {
     private boolean isWhole(int at) {
         int length = content.getInt(at + RedoFrame.LENGTH);
         return length <= content.limit() - at - RedoFrame.HEADER && frameCrc(at) == content.getInt(at + Integer.BYTES);
+    }
+
+    /** Returns whether the lap's last frame had a {@link TornTail}, and is whole now. */
+    private boolean restoreTail(int at, int number) {
+        int length = content.getInt(at + RedoFrame.LENGTH);
+        return length <= content.limit() - at - RedoFrame.HEADER
+                && laterFrame(at + RedoFrame.SECTOR, number) < 0
+                && TornTail.restore(content.array(), at, at + RedoFrame.HEADER + length, () -> isWhole(at));
     }
 
     private int frameCrc(int at) {

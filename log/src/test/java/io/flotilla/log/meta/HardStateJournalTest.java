@@ -322,6 +322,28 @@ class HardStateJournalTest {
         assertThat(heard).contains("corrupt at byte");
     }
 
+    /** The sector held only the end of a commit mark, so its loss looks like one flipped bit. */
+    @Test
+    void aLostSectorThatChangesOneBitIsNoCorruption() throws IOException {
+        for (int term = 1; term <= 7; term++) {
+            save(1, term, 2);
+            tasks.runAll();
+        }
+        save(1, 8, 3);
+        journal.markCommitted(group(1), 32);
+        tasks.runAll();
+        assertThat(size()).isEqualTo(513);
+        byte[] torn = SmallFiles.read(disk, FILE);
+        torn[512] = 0;
+        SmallFiles.replace(disk, FILE, ByteBuffer.wrap(torn));
+
+        reopen();
+        assertThat(heard).isNull();
+        // The same bytes result if the bit flipped after a sync, so the vote must stay.
+        assertThat(journal.load(group(1))).isEqualTo(new HardState(8, 3));
+        assertThat(journal.committed(group(1))).isEqualTo(32);
+    }
+
     @ParameterizedTest
     @EnumSource(LastStop.class)
     void aFlippedBitInTheLastFrameIsNoInterruptedWriteWhereverItIs(LastStop ended) throws IOException {

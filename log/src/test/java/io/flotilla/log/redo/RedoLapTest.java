@@ -128,6 +128,17 @@ class RedoLapTest {
         }
     }
 
+    /** The frame has one byte in its last sector, so the loss of that sector can look like one flipped bit. */
+    @Test
+    void aLostSectorThatChangesOneBitIsNoCorruption() {
+        int length = 513 - RedoFrame.HEADER - RedoFrame.ENTRY;
+        byte[] whole = file(first(6, 0), frame(6, 1, length));
+
+        RedoLap lap = RedoLap.read(flipped(whole, 1024 * Byte.SIZE), DIRECTORY);
+        assertThat(lap.isDamaged()).isFalse();
+        assertThat(lap.bytes(lap.entries().get(0))).isEqualTo(ByteBuffer.wrap(whole, 1025 - length, length));
+    }
+
     @Test
     void aFlippedBitIsNoticedWhereverItIs() {
         byte[] whole = file(first(6, 0), frame(6, 1, 90), frame(6, 2, 40));
