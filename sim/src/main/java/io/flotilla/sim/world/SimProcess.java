@@ -27,7 +27,6 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
     private final SplittableRandom generators;
     private final List<SimLoop> loops = new ArrayList<>();
     private final List<Runnable> heldBack = new ArrayList<>();
-    private final long born;
     private boolean alive = true;
     private boolean halted;
     /** Nothing that blocks comes to an end. */
@@ -40,6 +39,11 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
 
     /** How much faster than true time this machine's clock runs: 0.001 for a millisecond per second. */
     private double drift;
+
+    /** The true time at which the drift last changed, and what the monotonic clock read then. */
+    private long driftSince;
+
+    private long nanosAtDriftChange = SimWorld.SECOND;
 
     /** Null without tiered storage. */
     private SimObjectStore objectStore;
@@ -55,7 +59,7 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
         this.world = world;
         this.random = world.newRandom();
         this.generators = new SplittableRandom(random.nextLong());
-        this.born = world.now();
+        this.driftSince = world.now();
         for (int i = 0; i < loopCount; i++) {
             loops.add(new SimLoop(world, this));
         }
@@ -159,6 +163,8 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
     // ---- time
 
     public void setDrift(double newDrift) {
+        nanosAtDriftChange = nanoTime();
+        driftSince = world.now();
         drift = newDrift;
     }
 
@@ -173,8 +179,8 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
 
     @Override
     public long nanoTime() {
-        long age = world.now() - born;
-        return SimWorld.SECOND + age + (long) (age * drift);
+        long elapsed = world.now() - driftSince;
+        return nanosAtDriftChange + elapsed + (long) (elapsed * drift);
     }
 
     @Override
