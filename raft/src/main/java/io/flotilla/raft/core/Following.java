@@ -254,7 +254,7 @@ final class Following {
         verifiedIndex = Math.max(verifiedIndex, index);
         learnCommit(index);
         if (log.durableIndex() >= index) {
-            reply(SnapshotResponse.installed(replica.term(), index));
+            reportInstalled(index);
         } else {
             acknowledge();
         }
@@ -279,12 +279,22 @@ final class Following {
     }
 
     private void replyToSnapshot(InstallSnapshot snapshot, boolean installed) {
-        if (replica.leaderId() == snapshot.from()) {
-            reply(
-                    installed
-                            ? SnapshotResponse.installed(replica.term(), snapshot.index())
-                            : SnapshotResponse.failed(replica.term(), snapshot.index()));
+        if (replica.leaderId() != snapshot.from()) {
+            return;
         }
+        if (installed) {
+            reportInstalled(snapshot.index());
+        } else {
+            reply(SnapshotResponse.failed(replica.term(), snapshot.index()));
+        }
+    }
+
+    /** Only an {@link AppendResponse} says that a replica is forgetful, and an idle leader sends no append after the snapshot. */
+    private void reportInstalled(long index) {
+        if (replica.isForgetful()) {
+            acknowledge();
+        }
+        reply(SnapshotResponse.installed(replica.term(), index));
     }
 
     private void answer(AppendResponse response) {
