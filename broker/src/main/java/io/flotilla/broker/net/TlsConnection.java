@@ -16,6 +16,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -186,7 +187,7 @@ final class TlsConnection extends NettyConnection {
     private void handshakeFailed(SSLException failure) {
         String reason = reason(failure);
         if (listener == null) {
-            if (!(failure instanceof SslHandshakeTimeoutException) && dialing.fallBackFor(remote)) {
+            if (!isNetworkFailure(failure) && dialing.fallBackFor(remote)) {
                 reason += "; the next attempt uses the JDK's engine, which takes more kinds of key";
             }
         } else if (reason.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
@@ -206,6 +207,12 @@ final class TlsConnection extends NettyConnection {
         Closed why = new Closed(Closed.Cause.REMOTE, "the TLS handshake failed: " + reason);
         // The engine's alert tells the other side why, and must leave first.
         closeLater(why);
+    }
+
+    /** Netty also reports a failed write to the socket as an {@link SSLException}. Another engine would not help there. */
+    private static boolean isNetworkFailure(SSLException failure) {
+        return failure instanceof SslHandshakeTimeoutException
+                || (failure.getCause() instanceof IOException cause && !(cause instanceof SSLException));
     }
 
     private void readSession(SSLSession session) {

@@ -32,6 +32,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,6 +211,22 @@ final class TlsNetworkTest {
                         .peerCertificate()
                         .getSubjectX500Principal())
                 .hasToString("CN=ED25519");
+    }
+
+    /** The reset may arrive before or after the first write, so the test tries many times. */
+    @Test
+    void aResetDuringTheHandshakeDoesNotChangeTheEngine() throws Exception {
+        ListenerTls client = tls();
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(30_000);
+            for (int attempt = 0; attempt < 200; attempt++) {
+                End end = dial("127.0.0.1", server.getLocalPort(), client);
+                try (Socket socket = server.accept()) {
+                    socket.setSoLinger(true, 0);
+                }
+                assertThat(end.closed.get(30, SECONDS).detail()).doesNotContain("JDK's engine");
+            }
+        }
     }
 
     /** The proof of the shared secret covers this certificate. */
