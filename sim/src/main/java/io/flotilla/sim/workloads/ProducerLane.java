@@ -37,6 +37,9 @@ final class ProducerLane {
 
     private static final int MOST_RECORDS = 30;
 
+    /** How many of a producer's last batches compaction keeps. */
+    private static final int KEPT_BY_COMPACTION = 5;
+
     private static final int MOST_AGE_MS = 3_000;
     private static final long TIMEOUT_MS = 2_500;
     private static final long BACKOFF_MS = 60;
@@ -50,6 +53,8 @@ final class ProducerLane {
         final List<Long> timestamps;
         /** What each record of a compacted topic is about. */
         final List<Event.Keyed> keyed;
+
+        int laterAcknowledged;
 
         Batch(int sequence, List<String> keys, List<Long> timestamps, List<Event.Keyed> keyed) {
             this.sequence = sequence;
@@ -214,7 +219,8 @@ final class ProducerLane {
         }
         ProduceResponse.Partition answer =
                 response.responses().get(0).partitionResponses().get(0);
-        boolean keptBefore = answer.errorCode() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code();
+        boolean keptBefore = answer.errorCode() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code()
+                || (answer.errorCode() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER.code() && mayBeCompacted(batch));
         if (answer.errorCode() != ErrorCode.NONE.code() && !keptBefore) {
             failed(ErrorCode.of(answer.errorCode()).toString());
             return;
@@ -223,6 +229,9 @@ final class ProducerLane {
             producer.oracle().acknowledged(partition, answer.baseOffset() + batch.keys.size() - 1);
         }
         if (unacknowledged.remove(batch)) {
+            for (Batch other : unacknowledged) {
+                other.laterAcknowledged += other.sequence < batch.sequence ? 1 : 0;
+            }
             for (int i = 0; i < batch.keys.size(); i++) {
                 String name = producer.client().name();
                 String key = batch.keys.get(i);
@@ -233,6 +242,11 @@ final class ProducerLane {
             }
         }
         resendWhenQuiet();
+    }
+
+    /** A leader that copied the log after compaction removed the batch cannot know it. The checker still requires that it was written. */
+    private static boolean mayBeCompacted(Batch batch) {
+        return !batch.keyed.isEmpty() && batch.laterAcknowledged >= KEPT_BY_COMPACTION;
     }
 
     private void failed(String why) {

@@ -244,9 +244,11 @@ public final class SimBroker {
     }
 
     private boolean hasUnreadableMetadata() {
-        return broker.replicas().directories().opened().stream()
-                .map(LogDirectory::failure)
-                .anyMatch(failure -> failure != null && failure.message().contains(UNREADABLE_END));
+        return broker != null
+                && broker.replicas().directories().opened().stream()
+                        .map(LogDirectory::failure)
+                        .anyMatch(
+                                failure -> failure != null && failure.message().contains(UNREADABLE_END));
     }
 
     /** The process has ended by itself. */
@@ -255,7 +257,7 @@ public final class SimBroker {
             if (process == ended) {
                 // One that cannot read its logs while it starts gives up, as at the limit of its open files.
                 // So does one that cannot read the end of its metadata log.
-                boolean couldNotRead = hasFailedToRead() && (!isReady() || hasUnreadableMetadata());
+                boolean couldNotRead = (hasFailedToRead() && !isReady()) || hasUnreadableMetadata();
                 boolean isRetired = decommissioned.getAsBoolean();
                 if (!stopping && !isRetired && hasGoodDisk() && !couldNotRead && disk.shortages() == shortagesBefore) {
                     world.fail(name() + " has stopped though nobody told it to", null);
