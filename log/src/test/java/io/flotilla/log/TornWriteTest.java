@@ -6,11 +6,15 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -142,6 +146,53 @@ class TornWriteTest extends RecoveryFixture {
         assertThat(fixture.log.lastIndex()).isEqualTo(2);
         assertThat(fixture.log.flags().isForgetful()).isFalse();
         fixture.close();
+    }
+
+    /** Replicas have the same bytes at the same positions, so one power loss can do this to a majority. */
+    @ParameterizedTest
+    @ValueSource(chars = {1, ' ', '@'})
+    void restoresABatchWhoseLostLastSectorHeldOneBit(char last) throws IOException {
+        fixture.open();
+        fixture.log.append(batchEndingPastASector(last), 1, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        byte[] whole = SmallFiles.read(fixture.disk, segment(0));
+        write(segment(0), 512, ByteBuffer.allocate(2));
+        assertDamaged(segment(0), "CRC mismatch");
+
+        fixture.disk.powerLoss(Seeds.random(1));
+        fixture.open();
+
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
+        assertThat(fixture.log.lastIndex()).isEqualTo(1);
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.random(2));
+        assertThat(SmallFiles.read(fixture.disk, segment(0))).isEqualTo(whole);
+    }
+
+    @Test
+    void cutsABatchWhoseLostLastSectorHeldSeveralBits() throws IOException {
+        fixture.open();
+        fixture.log.append(batchEndingPastASector('v'), 1, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        write(segment(0), 512, ByteBuffer.allocate(2));
+
+        fixture.disk.powerLoss(Seeds.random(1));
+        fixture.open();
+
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
+        assertThat(fixture.report.cutBytes()).isEqualTo(514);
+        fixture.close();
+    }
+
+    /** Its second sector has only the value's last byte and the header count, which is 0. */
+    private static ByteBuf batchEndingPastASector(char last) {
+        try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            ByteBuf batch = builder.append(1, "key", "v".repeat(440) + last).build();
+            assertThat(batch.readableBytes()).isEqualTo(514);
+            return batch;
+        }
     }
 
     private void write(Path file, long position, ByteBuffer bytes) throws IOException {

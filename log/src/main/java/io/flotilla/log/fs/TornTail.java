@@ -4,9 +4,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Restores a journal's last frame if it ends just past a sector boundary and one bit is wrong there. A power loss that drops the sector
+ * Restores a journal's last frame, or a segment's batch, if it ends just past a sector boundary and one bit is wrong there. A power loss that drops the sector
  * and a {@linkplain BitFlip flipped bit} both explain such a frame. Dropping it could lose synced data, and reporting corruption takes the
- * vote from every replica in the directory. The restored frame is right in both cases.
+ * vote from the replicas that depend on the file. The restored frame is right in both cases.
  */
 @NullMarked
 public final class TornTail {
@@ -20,7 +20,7 @@ public final class TornTail {
     /**
      * Corrects the bit in place, and returns whether there was one.
      *
-     * @param file the file's bytes from its start
+     * @param file the file's bytes from a sector boundary on
      * @param start where the frame begins
      * @param end where its header says that it ends; within the file
      * @param isWhole checks the frame's CRC

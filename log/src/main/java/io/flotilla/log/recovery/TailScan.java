@@ -35,7 +35,7 @@ final class TailScan {
     private final LogConfig config;
     private final long nowMs;
     private final long commitMark;
-    private final LastStop lastStop;
+    private final TornWrite torn;
     private final long size;
     private final long start;
     private final AbortRecovery aborts;
@@ -56,8 +56,8 @@ final class TailScan {
         this.config = config;
         this.nowMs = nowMs;
         this.commitMark = commitMark;
-        this.lastStop = lastStop;
         this.size = file.size();
+        this.torn = new TornWrite(file, size, lastStop);
         this.start = state.active().size();
         this.lastBatch = start;
     }
@@ -66,8 +66,12 @@ final class TailScan {
     Result run() throws IOException {
         BatchFileScan scan = new BatchFileScan(file, start, size);
         String reason = scan.run(this::take);
-        while (PAUSE.equals(reason)) {
-            aborts.write(state);
+        while (reason != null) {
+            if (reason.equals(PAUSE)) {
+                aborts.write(state);
+            } else if (!torn.restoreTail(state.active().size(), state.endOffset())) {
+                break;
+            }
             reason = scan.run(this::take);
         }
         return reason == null ? new Result(null, false) : judge(reason);
@@ -108,7 +112,6 @@ final class TailScan {
     /** Judges a place where no good batch begins. */
     private Result judge(String reason) throws IOException {
         long position = state.active().size();
-        TornWrite torn = new TornWrite(file, size, lastStop);
         boolean lacksSectors = torn.lacksSectors(position, state.endOffset());
         if (lacksSectors && !torn.isFarFromEnd(position)) {
             return new Result(reason, true);

@@ -2,12 +2,14 @@ package io.flotilla.log.recovery;
 
 import io.flotilla.log.fs.BitFlip;
 import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.TornTail;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -15,7 +17,7 @@ import java.util.zip.CRC32C;
  * cut, durably, before it was appended to again. So a killed process leaves the beginning of a batch at the very end, and
  * nothing after it. A power loss, besides, leaves out whole sectors of what was not synced: those read as zeros, because
  * nothing was there before. Anything else is damage (Protocol-Aware Recovery, FAST 2018); so is a batch that is whole but for
- * one flipped bit, whatever zeros its records have.
+ * one flipped bit, whatever zeros its records have, unless {@link #restoreTail} corrects that bit.
  */
 final class TornWrite {
     private static final int SECTOR = 512;
@@ -84,6 +86,38 @@ final class TornWrite {
         return lacksSector(position, Math.min(size, position + length), offset);
     }
 
+    /**
+     * Restores the batch at a position, durably, if it ends in a {@linkplain TornTail torn tail}.
+     *
+     * @param offset base offset of the batch that belongs there
+     * @return whether it changed the file
+     */
+    boolean restoreTail(long position, long offset) throws IOException {
+        if (!lastStop.mayHaveLostSectors() || size - position < RecordBatch.HEADER_BYTES) {
+            return false;
+        }
+        RecordBatch header = new RecordBatch().wrap(read(position, RecordBatch.HEADER_BYTES), 0);
+        int length = header.sizeInBytes();
+        if (!isHeader(header, offset) || !fits(length, position)) {
+            return false;
+        }
+        long end = position + length;
+        long tail = end - end % SECTOR;
+        if (tail <= position || !isZero(read(tail, SECTOR))) {
+            return false;
+        }
+        int start = (int) (position % SECTOR);
+        ByteBuf sectors = read(position - start, start + length);
+        RecordBatch batch = new RecordBatch().wrap(sectors, start);
+        if (!TornTail.restore(sectors.array(), start, start + length, batch::isCrcValid)) {
+            return false;
+        }
+        int tailBytes = (int) (end - tail);
+        file.write(new ByteBuffer[] {sectors.nioBuffer(start + length - tailBytes, tailBytes)}, 1, tail);
+        file.sync();
+        return true;
+    }
+
     /** Whether what was read is the header of the batch with an offset. */
     private static boolean isHeader(RecordBatch batch, long offset) {
         return batch.magic() == RecordBatch.MAGIC_V2 && batch.baseOffset() == offset;
@@ -142,11 +176,15 @@ final class TornWrite {
             int length = sector.readableBytes();
             boolean mayBeEmpty =
                     start == from && length < Long.BYTES && offset >>> (Long.BYTES - length) * Byte.SIZE == 0;
-            if (!mayBeEmpty && sector.forEachByte(value -> value == 0) < 0) {
+            if (!mayBeEmpty && isZero(sector)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isZero(ByteBuf bytes) {
+        return bytes.forEachByte(value -> value == 0) < 0;
     }
 
     private ByteBuf read(long position, int most) throws IOException {
