@@ -149,15 +149,23 @@ final class RecoveryFormat {
     static void printAdvice(List<Recovery> needed, boolean all, PrintWriter out) {
         SortedSet<Integer> lost = new TreeSet<>();
         SortedSet<Integer> emptied = new TreeSet<>();
+        SortedSet<Integer> holders = new TreeSet<>();
         for (Recovery recovery : needed) {
             if (recovery.beginsAnew()) {
                 lost.addAll(recovery.untold());
                 emptied.addAll(recovery.survivors().keySet());
             } else {
                 lost.addAll(recovery.lost());
-                lost.remove(recovery.survivor());
+                holders.add(recovery.survivor());
+                recovery.survivors().forEach((broker, replica) -> {
+                    if (replica.lastIndex() > 0) {
+                        holders.add(broker);
+                    }
+                });
             }
         }
+        // A broker that one partition has lost may hold the best copy of another.
+        lost.removeAll(holders);
         out.println("Nothing was done."
                 + (lost.isEmpty()
                         ? ""

@@ -337,6 +337,36 @@ class ExplainTest {
         assertGolden(recovery());
     }
 
+    @Test
+    void recoveryPrefersAForgetfulReplicaThatHasMoreOfTheLog() {
+        now.with(1, open(2, -1, 202).forgetful(true)).unreachable(2).with(3, open(2, -1, 101));
+
+        Recovery recovery = Recovery.needed(now.reports()).get(0);
+
+        assertThat(recovery.survivor()).isEqualTo(1);
+        assertThat(recovery.survivors()).containsOnlyKeys(1, 3);
+        assertThat(recovery.isPremature()).isFalse();
+    }
+
+    /** As on a disk from before an earlier forced recovery. */
+    @Test
+    void recoveryIgnoresAForgetfulReplicaWhoseLongerLogEndsInAnEarlierTerm() {
+        now.with(1, open(9, -1, 202).lastTerm(2).forgetful(true))
+                .with(2, open(9, -1, 101).lastTerm(9).forgetful(true))
+                .with(3, open(9, -1, 101).lastTerm(9));
+
+        assertThat(Recovery.needed(now.reports()).get(0).survivors()).containsOnlyKeys(3);
+    }
+
+    @Test
+    void recoveryDoesNotAdviseWipingASurvivor() {
+        now.with(1, open(2, -1, 202).forgetful(true))
+                .with(2, open(2, -1, 150).forgetful(true))
+                .unreachable(3);
+
+        assertThat(recovery()).contains("Make sure first that broker 3 cannot come back");
+    }
+
     private static Replica.Builder empty(Integer... assigned) {
         return open(0, -1, 0)
                 .highWatermark(0)

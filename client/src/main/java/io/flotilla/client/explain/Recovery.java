@@ -4,6 +4,7 @@ import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +19,8 @@ import java.util.TreeSet;
  * @param topic the partition's topic
  * @param partition its number
  * @param quorum the arithmetic that has failed, in words
- * @param survivors the replicas that are left, by broker; only if there are no others, those that have lost some or all of
- *     what they had; and those that are damaged only where all others are empty
+ * @param survivors the replicas that are left, by broker; those that have lost some or all of what they had only if they still
+ *     have more of the log than all others; and those that are damaged only where all others are empty
  * @param survivor the broker of the one that has most of the log, or -1 when none is left
  * @param lost the voters that do not count any more
  * @param untold brokers that may have a replica and do not tell
@@ -33,6 +34,10 @@ public record Recovery(
         SortedSet<Integer> lost,
         SortedSet<Integer> untold) {
     private static final String METADATA = "__cluster_metadata";
+
+    /** As in an election: the later last term wins, then the longer log (Raft section 5.4.1). */
+    private static final Comparator<Replica> BY_LOG =
+            Comparator.comparingInt(Replica::lastTerm).thenComparingLong(Replica::lastIndex);
 
     /** The name, {@code TOPIC-N}. */
     public String name() {
@@ -61,11 +66,13 @@ public record Recovery(
     }
 
     /**
-     * Whether more may be saved by waiting: what would go on has lost some or all of what it had, and others have not told what they
+     * Whether more may be saved by waiting: every survivor has lost some or all of what it had, and others have not told what they
      * have.
      */
     public boolean isPremature() {
-        return survivor != Situation.NOBODY && (chosen().forgetful() || isDamaged()) && !untold.isEmpty();
+        return survivor != Situation.NOBODY
+                && (survivors.values().stream().allMatch(Replica::forgetful) || isDamaged())
+                && !untold.isEmpty();
     }
 
     /** All partitions that have lost their majority, the cluster's metadata first. */
@@ -99,11 +106,8 @@ public record Recovery(
 
     private static Recovery of(String topic, int partition, Situation situation) {
         Map<Integer, Replica> survivors = survivors(topic, situation);
-        // As in an election: the later last term wins, then the longer log (Raft section 5.4.1).
         int survivor = survivors.keySet().stream()
-                .max(Comparator.comparingInt(
-                                (Integer broker) -> survivors.get(broker).lastTerm())
-                        .thenComparingLong(broker -> survivors.get(broker).lastIndex())
+                .max(Comparator.<Integer, Replica>comparing(survivors::get, BY_LOG)
                         .thenComparingLong(broker -> survivors.get(broker).highWatermark())
                         .thenComparing(Comparator.reverseOrder()))
                 .orElse(Situation.NOBODY);
@@ -140,6 +144,13 @@ public record Recovery(
             }
         });
         if (!whole.isEmpty()) {
+            // A forgetful replica can hold acknowledged records that a lagging one never received.
+            // Whatever its term, it must reach past what that one knows to be committed.
+            Replica best = Collections.max(whole.values(), BY_LOG);
+            others.values()
+                    .removeIf(
+                            replica -> BY_LOG.compare(replica, best) <= 0 || replica.lastIndex() <= best.commitIndex());
+            whole.putAll(others);
             return whole;
         }
         return damaged.isEmpty() || !others.values().stream().allMatch(Situation::isEmpty) ? others : damaged;
