@@ -163,11 +163,12 @@ public final class FaultDriver {
     }
 
     /**
-     * With several directories a broker makes anew elsewhere what was in the one that fails, and does not remember what it had. When
-     * another machine is replaced before that is done, a majority has lost its memory, and no more can be asked of the rest.
+     * A broker with several directories re-replicates the logs of a failed one, and they are forgetful until then. A replaced disk or a
+     * corrupt log tail on another machine would make a majority forgetful, which only a forced recovery repairs.
      */
     private SimBroker forgets(SimBroker broker) {
-        return cluster.hasTwoDirectories() && means.containsKey(Fault.REPLACE) ? cluster.broker(victim) : broker;
+        boolean victimForgets = means.containsKey(Fault.REPLACE) || damagesFiles();
+        return cluster.hasTwoDirectories() && victimForgets ? cluster.broker(victim) : broker;
     }
 
     private interface Deed {
