@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -123,7 +124,12 @@ public final class AuditFile implements AuditLog {
 
     private void wakeWriter() {
         if (wakeUps.getAndIncrement() == 0) {
-            blocking.execute(this::drain);
+            try {
+                blocking.execute(this::drain);
+            } catch (RejectedExecutionException e) {
+                // A stopping broker ends the executor before the loops, on which its last requests still complete.
+                drain();
+            }
         }
     }
 

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 class AuditFileTest {
@@ -73,6 +75,17 @@ class AuditFileTest {
             audit.record(large);
         }
         assertThat(dropped).isBetween(500, 1_500);
+    }
+
+    @Test
+    void changesThatCompleteAfterTheExecutorHasShutDownAreWritten() throws IOException {
+        ExecutorService blocking = Executors.newSingleThreadExecutor();
+        AuditFile audit = new AuditFile(FILE, 1 << 20, 1, files, blocking, loop, () -> dropped++);
+        audit.create();
+        blocking.shutdown();
+        audit.record(CHANGE);
+        audit.record(CHANGE);
+        assertThat(lines()).hasSize(2).allMatch(line -> line.contains("\"event\":\"change\""));
     }
 
     @Test
