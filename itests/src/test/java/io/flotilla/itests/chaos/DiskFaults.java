@@ -3,13 +3,12 @@ package io.flotilla.itests.chaos;
 import io.flotilla.itests.real.Command;
 import io.flotilla.itests.real.ProcessCluster;
 import java.io.EOFException;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
@@ -20,6 +19,7 @@ import java.util.stream.Stream;
 /** What can happen to disks. */
 public final class DiskFaults {
     private static final int CHUNK = 1 << 16;
+    private static final int MIN_SEGMENT_BYTES = 256;
 
     private DiskFaults() {}
 
@@ -29,6 +29,22 @@ public final class DiskFaults {
         Command.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "none", data.toString())
                 .run()
                 .orFail();
+    }
+
+    /** The first segment of each of a broker's partitions in which a bit may flip. Empty if the balancer has moved them all away. */
+    public static List<Path> flippableSegments(Stage stage, int broker) {
+        return files(stage.cluster().data(broker).toFile(), stage.topics() + "-\\d+")
+                .flatMap(partition -> files(partition, ".*\\.log").limit(1))
+                .filter(segment -> segment.length() >= MIN_SEGMENT_BYTES)
+                .map(File::toPath)
+                .toList();
+    }
+
+    /** Sorted by name, and empty if the broker has just deleted the directory. */
+    private static Stream<File> files(File directory, String pattern) {
+        return Stream.ofNullable(directory.listFiles((parent, name) -> name.matches(pattern)))
+                .flatMap(Stream::of)
+                .sorted();
     }
 
     /** Somebody fills a broker's disk to the last byte, and makes room again later. */
@@ -83,7 +99,6 @@ public final class DiskFaults {
      */
     record Flip(Stage stage, int broker, boolean whileDown) implements Fault {
         private static final int ATTEMPTS = 100;
-        private static final int MIN_SEGMENT_BYTES = 256;
 
         @Override
         public String begin() throws Exception {
@@ -92,14 +107,22 @@ public final class DiskFaults {
             }
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return flip(firstSegment(anyPartition()));
-                } catch (IOException | UncheckedIOException e) {
-                    // Retention, compaction or a move has taken the file, or it has just been created.
+                    return flip(anySegment());
+                } catch (IOException e) {
+                    // Retention, compaction or a move has taken the file.
                     if (attempt == ATTEMPTS) {
                         throw e;
                     }
                 }
             }
+        }
+
+        private Path anySegment() throws IOException {
+            List<Path> segments = flippableSegments(stage, broker);
+            if (segments.isEmpty()) {
+                throw new IOException("broker " + broker + " has no records of " + stage.topics());
+            }
+            return segments.get(stage.random().nextInt(segments.size()));
         }
 
         private String flip(Path file) throws IOException {
@@ -124,25 +147,6 @@ public final class DiskFaults {
                 stage.cluster().awaitReady();
             }
             stage.afterFlip().accept(broker);
-        }
-
-        private Path anyPartition() throws IOException {
-            try (Stream<Path> names = Files.list(stage.cluster().data(broker))) {
-                List<Path> partitions = names.filter(
-                                name -> name.getFileName().toString().matches(stage.topics() + "-\\d+"))
-                        .sorted()
-                        .toList();
-                return partitions.get(stage.random().nextInt(partitions.size()));
-            }
-        }
-
-        private static Path firstSegment(Path directory) throws IOException {
-            try (Stream<Path> files = Files.list(directory)) {
-                return files.filter(file -> file.toString().endsWith(".log"))
-                        .sorted()
-                        .findFirst()
-                        .orElseThrow(() -> new NoSuchFileException(directory + "/*.log"));
-            }
         }
     }
 }

@@ -55,7 +55,12 @@ public enum FaultKind {
 
     /** Whether a replica has less afterwards than it had promised to keep. */
     public boolean losesData() {
-        return this == WIPE || this == FLIP || this == FLIP_WHILE_DOWN;
+        return this == WIPE || flipsBit();
+    }
+
+    /** Whether the victim must hold records. */
+    public boolean flipsBit() {
+        return this == FLIP || this == FLIP_WHILE_DOWN;
     }
 
     String word() {

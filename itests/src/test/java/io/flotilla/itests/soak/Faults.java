@@ -1,5 +1,6 @@
 package io.flotilla.itests.soak;
 
+import io.flotilla.itests.chaos.DiskFaults;
 import io.flotilla.itests.chaos.Fault;
 import io.flotilla.itests.chaos.FaultKind;
 import io.flotilla.itests.chaos.Stage;
@@ -74,8 +75,15 @@ final class Faults {
     private void hold(FaultKind kind) throws Exception {
         List<Integer> victims = stage.shuffled(cluster.running());
         victims.removeIf(broker -> kind.restarts() && spared.contains(broker));
-        errors.allow(victims.get(0), kind);
-        Fault fault = kind.at(stage, victims.get(0), victims.get(1));
+        // After a full disk, the balancer may have left a broker without replicas.
+        int victim = victims.stream()
+                .filter(broker -> !kind.flipsBit()
+                        || !DiskFaults.flippableSegments(stage, broker).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        victims.removeIf(broker -> broker == victim);
+        errors.allow(victim, kind);
+        Fault fault = kind.at(stage, victim, victims.get(0));
         journal.say(fault.begin());
         pause();
         fault.end();
