@@ -28,6 +28,7 @@ public final class TransactionalApplication {
     private static final long DELIVERY_TIMEOUT_MS = 6_000;
     private static final long IDLE_MS = 50;
     private static final long RESTART_MS = 50;
+    private static final long RETRY_BACKOFF_MS = 100;
 
     /** What happens to a transaction, apart from faults. */
     private enum Plan {
@@ -227,7 +228,8 @@ public final class TransactionalApplication {
             }
             producer.abort(aborted -> {
                 if (aborted == Status.OK) {
-                    job.recover(later);
+                    // The last transactions have no pause, so retries would write more than readers can catch up with.
+                    job.recover(conclusions > 0 ? () -> client.after(RETRY_BACKOFF_MS, later) : later);
                 } else {
                     close(RESTART_MS);
                 }
