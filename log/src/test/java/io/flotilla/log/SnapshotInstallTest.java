@@ -99,6 +99,24 @@ class SnapshotInstallTest {
     }
 
     @Test
+    void aFollowerAcceptsNoRetryOfABatchThatItNeverCopied() throws IOException {
+        lead();
+        // With this append, the leader forgets all but the producer's last committed batches.
+        leader.log.append(Batches.produced(1, 0, 30, 1, 100), leader.log.lastTerm(), 0);
+        leader.tasks.runAll();
+        LogSnapshot snapshot = leader.log.snapshotForInstall();
+        LogFixture follower = follower();
+        follower.log.installSnapshot(snapshot.bytes());
+        follower.tasks.runAll();
+        assertReplacedAndCatchesUp(follower, snapshot);
+
+        ProducerState producers = follower.log.producers();
+        assertThat(leader.log.producers().check(1, (short) 0, 0, 0)).isEqualTo(new ProducerState.Check.OldDuplicate());
+        assertThat(producers.check(1, (short) 0, 0, 0)).isEqualTo(new ProducerState.Check.OutOfOrder(31));
+        assertThat(producers.check(1, (short) 0, 26, 26)).isInstanceOf(ProducerState.Check.Duplicate.class);
+    }
+
+    @Test
     void replacesTheWholeLogAtOnceAndOnDisk() throws IOException {
         LogSnapshot snapshot = lead();
         LogFixture follower = follower();

@@ -65,6 +65,7 @@ public final class Oracle {
         long highWatermark;
         long logStart;
         long lastElection;
+        boolean startedFromSnapshot;
         boolean exempt;
 
         /** A replica knows an index to be committed; those before it are, too. */
@@ -276,6 +277,7 @@ public final class Oracle {
                     where(machine, replica) + ": the commit index went back from " + before.committed + " to " + now,
                     null);
         }
+        truth.startedFromSnapshot |= log.firstIndex() > before.committed + 1;
         for (long index = Math.max(before.committed + 1, log.firstIndex()); index <= now; index++) {
             int term = log.termAt(index);
             if (index > truth.committed) {
@@ -410,6 +412,12 @@ public final class Oracle {
     public long logStart(Partition partition) {
         Truth truth = newest.get(partition.toString());
         return truth == null ? 0 : truth.logStart;
+    }
+
+    /** Whether any replica has started from a snapshot, without the entries before it. */
+    public boolean startedFromSnapshot(Partition partition) {
+        Truth truth = newest.get(partition.toString());
+        return truth != null && truth.startedFromSnapshot;
     }
 
     /** When a replica last began to lead, in virtual nanoseconds. */

@@ -37,8 +37,8 @@ final class ProducerLane {
 
     private static final int MOST_RECORDS = 30;
 
-    /** How many of a producer's last batches compaction keeps. */
-    private static final int KEPT_BY_COMPACTION = 5;
+    /** How many of a producer's last batches compaction and snapshots keep. */
+    private static final int REMEMBERED_BATCHES = 5;
 
     private static final int MOST_AGE_MS = 3_000;
     private static final long TIMEOUT_MS = 2_500;
@@ -220,7 +220,7 @@ final class ProducerLane {
         ProduceResponse.Partition answer =
                 response.responses().get(0).partitionResponses().get(0);
         boolean keptBefore = answer.errorCode() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code()
-                || (answer.errorCode() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER.code() && mayBeCompacted(batch));
+                || (answer.errorCode() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER.code() && mayBeForgotten(batch));
         if (answer.errorCode() != ErrorCode.NONE.code() && !keptBefore) {
             failed(ErrorCode.of(answer.errorCode()).toString());
             return;
@@ -244,9 +244,10 @@ final class ProducerLane {
         resendWhenQuiet();
     }
 
-    /** A leader that copied the log after compaction removed the batch cannot know it. The checker still requires that it was written. */
-    private static boolean mayBeCompacted(Batch batch) {
-        return !batch.keyed.isEmpty() && batch.laterAcknowledged >= KEPT_BY_COMPACTION;
+    /** A leader that copied the log after compaction, retention or tiering removed the batch cannot know it, and answers like Kafka. */
+    private boolean mayBeForgotten(Batch batch) {
+        return batch.laterAcknowledged >= REMEMBERED_BATCHES
+                && (!batch.keyed.isEmpty() || producer.oracle().startedFromSnapshot(partition));
     }
 
     private void failed(String why) {
