@@ -251,6 +251,9 @@ public final class PartitionLog extends LogView {
             tail.trim(disk().durableIndex(), state().committedIndex(), 0);
         }
         appendedSinceTick = false;
+        // Not on commit: a busy log would shrink and grow with every round of replication.
+        tail.shrink();
+        state().shrink();
     }
 
     /**

@@ -10,10 +10,13 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Losses;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -113,6 +116,36 @@ class IdleLogTest {
             assertThat(fixture.directory.journal().committed(LogFixture.ID.group()))
                     .isEqualTo(term);
         }
+        fixture.close();
+    }
+
+    private List<Integer> ringLengths() {
+        return Stream.of("tail.ring", "state.uncommitted.ring")
+                .map(field -> Array.getLength(FieldSupport.extraction().fieldValue(field, Object.class, fixture.log)))
+                .toList();
+    }
+
+    private void appendBacklog() {
+        for (int batch = 0; batch < 1000; batch++) {
+            fixture.log.append(Batches.records(Compression.NONE, 10, 1), 1, 0);
+        }
+        fixture.tasks.runAll();
+    }
+
+    @Test
+    void aLogFreesTheHeapOfABacklogBeforeItRests() {
+        List<Integer> initial = ringLengths();
+        for (int round = 0; round < 2; round++) {
+            appendBacklog();
+            fixture.log.tick(0);
+            fixture.log.tick(0);
+            assertThat(ringLengths()).as("uncommitted batches stay").allMatch(length -> length >= 1000);
+            commit();
+            fixture.log.tick(0);
+            assertThat(fixture.log.nextTickMs(0)).isPositive();
+            assertThat(ringLengths()).isEqualTo(initial);
+        }
+        assertThat(fixture.log.committedIndex()).isEqualTo(2000);
         fixture.close();
     }
 

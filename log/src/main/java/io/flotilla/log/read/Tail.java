@@ -20,10 +20,12 @@ public final class Tail {
     /** Past this all tails of the directory hold only what is not durable: many stalled partitions would take all memory. */
     static final long MAX_SHARED_BYTES = 256L << 20;
 
+    private static final int INITIAL_CHUNKS = 4;
+
     /** Bytes held by all tails of the directory. */
     private final AtomicLong shared;
 
-    private TailChunk[] ring = new TailChunk[4];
+    private TailChunk[] ring = new TailChunk[INITIAL_CHUNKS];
     private int head;
     private int size;
     private long bytes;
@@ -97,6 +99,14 @@ public final class Tail {
                 return;
             }
             removeOldest();
+        }
+    }
+
+    /** Frees the space that a backlog took, if no chunk is left. */
+    public void shrink() {
+        if (size == 0 && ring.length > INITIAL_CHUNKS) {
+            ring = new TailChunk[INITIAL_CHUNKS];
+            head = 0;
         }
     }
 

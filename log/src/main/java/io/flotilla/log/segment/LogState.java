@@ -458,6 +458,11 @@ public final class LogState {
         }
     }
 
+    /** Frees the space that a backlog of uncommitted batches took, if all are committed. */
+    public void shrink() {
+        uncommitted.shrink();
+    }
+
     /** The log start offset that committed entries ask for: {@link #advanceLogStart} to it. Each entry is told once. */
     public long takeLogStart() {
         long start = logStartOffset;

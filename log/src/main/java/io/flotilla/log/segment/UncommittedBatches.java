@@ -41,6 +41,14 @@ final class UncommittedBatches {
         return size == 0 ? index : Math.min(index, ring[at(0)] - 1);
     }
 
+    /** Frees the space that a backlog took, if no batch is left. */
+    void shrink() {
+        if (size == 0 && ring.length > INITIAL * STRIDE) {
+            ring = new long[INITIAL * STRIDE];
+            head = 0;
+        }
+    }
+
     /** Forgets the batches from a number on. */
     void truncate(int number) {
         size = number;
