@@ -24,6 +24,10 @@ final class BrokerProcess {
     private static final String LEAK_DETECTION = System.getProperty("flotilla.leaks", "paranoid");
 
     private static final int HEAP_MB = 512;
+
+    /** Heap that is resident from the start, so that its first use does not look like a leak of native memory. */
+    private static final int PRETOUCHED_MB = Integer.getInteger("flotilla.pretouched.mb", 0);
+
     private static final int STOP_SECONDS = 60;
     private static final int HTTP_LIMIT_MS = 5000;
 
@@ -101,6 +105,9 @@ final class BrokerProcess {
                 // Finds the same leaks, with a stack trace per buffer instead of one per access.
                 "-Dio.netty.leakDetection.targetRecords=0",
                 "-Dlogback.configurationFile=logback.xml"));
+        if (PRETOUCHED_MB > 0) {
+            words.addAll(List.of("-Xms" + PRETOUCHED_MB + "m", "-XX:+AlwaysPreTouch"));
+        }
         words.addAll(release.equals(Release.PRESENT) ? ClassArchive.OPTIONS : List.of("-cp", release.classPath()));
         words.addAll(List.of(
                 "io.flotilla.broker.cli.Flotilla",

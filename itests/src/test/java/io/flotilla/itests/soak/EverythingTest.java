@@ -33,8 +33,12 @@ final class EverythingTest {
         System.out.println("Follow the run in " + directory.resolve(Journal.FILE));
 
         // Watching every buffer would take the processors; in a long run, a sample finds each steady leak.
-        List<String> options =
-                List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dflotilla.leaks=simple");
+        List<String> options = List.of(
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Dflotilla.leaks=simple",
+                "-Dflotilla.pretouched.mb=192");
         List<String> arguments =
                 List.of(directory.toString(), Long.toString(SEED), Long.toString(MINUTES), previous.classPath());
         Command.Result result = Sandbox.java(SoakRun.class, options, arguments)

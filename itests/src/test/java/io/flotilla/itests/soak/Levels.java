@@ -20,6 +20,11 @@ import java.util.stream.Stream;
 final class Levels {
     static final String FILE = "levels.csv";
 
+    private static final String HISTOGRAMS = "histograms";
+
+    /** The largest classes of a histogram, which is enough to name a leak. */
+    private static final int HISTOGRAM_LINES = 200;
+
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
     /** A third of it must cover the retention, or disks still fill. */
@@ -28,7 +33,8 @@ final class Levels {
     private static final double MIB = 1 << 20;
 
     private enum Gauge {
-        HEAP_MIB(1),
+        /** The logs' caches of recent batches alone swing by over 1 MiB, as pauses in the load empty them. */
+        HEAP_MIB(2),
         DIRECT_MIB(8),
         RESIDENT_MIB(16),
         THREADS(6),
@@ -82,6 +88,11 @@ final class Levels {
                 .run()
                 .orFail()
                 .output();
+        Files.write(
+                Files.createDirectories(deployment.directory().resolve(HISTOGRAMS))
+                        .resolve(holder.replace(' ', '-') + "."
+                                + journal.elapsed().toSeconds() + ".txt"),
+                histogram.lines().limit(HISTOGRAM_LINES).toList());
         String status = Files.readString(process.resolve("status"));
         add(holder, Gauge.HEAP_MIB, number(histogram, "Total +\\d+ +") / MIB);
         add(holder, Gauge.DIRECT_MIB, cluster.metric(id, "jvm_pooled_direct_bytes") / MIB);
