@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Samples what brokers hold, and checks each {@link Trend}. */
 final class Levels {
@@ -98,9 +97,7 @@ final class Levels {
         add(holder, Gauge.DIRECT_MIB, cluster.metric(id, "jvm_pooled_direct_bytes") / MIB);
         add(holder, Gauge.RESIDENT_MIB, number(status, "VmRSS:\\s+") / 1024);
         add(holder, Gauge.THREADS, number(status, "Threads:\\s+"));
-        try (Stream<Path> files = Files.list(process.resolve("fd"))) {
-            add(holder, Gauge.OPEN_FILES, (double) files.count());
-        }
+        add(holder, Gauge.OPEN_FILES, OpenFiles.uncached(process));
         add(holder, Gauge.METRIC_SERIES, (double)
                 cluster.scrape(id).lines().filter(line -> !line.startsWith("#")).count());
     }
