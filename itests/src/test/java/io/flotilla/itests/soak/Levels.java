@@ -31,6 +31,9 @@ final class Levels {
 
     private static final double MIB = 1 << 20;
 
+    /** Gains a series when an API first returns an error code. The protocol bounds both, but rare faults come late. */
+    private static final String ERROR_SERIES = "flotilla_response_errors_total{";
+
     private enum Gauge {
         /** The logs' caches of recent batches alone swing by over 1 MiB, as pauses in the load empty them. */
         HEAP_MIB(2),
@@ -98,8 +101,10 @@ final class Levels {
         add(holder, Gauge.RESIDENT_MIB, number(status, "VmRSS:\\s+") / 1024);
         add(holder, Gauge.THREADS, number(status, "Threads:\\s+"));
         add(holder, Gauge.OPEN_FILES, OpenFiles.uncached(process));
-        add(holder, Gauge.METRIC_SERIES, (double)
-                cluster.scrape(id).lines().filter(line -> !line.startsWith("#")).count());
+        add(holder, Gauge.METRIC_SERIES, (double) cluster.scrape(id)
+                .lines()
+                .filter(line -> !line.startsWith("#") && !line.startsWith(ERROR_SERIES))
+                .count());
     }
 
     private void sampleDisks(String holder, ProcessCluster cluster) throws IOException {
