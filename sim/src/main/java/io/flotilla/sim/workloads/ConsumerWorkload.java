@@ -140,6 +140,7 @@ public final class ConsumerWorkload implements Workload {
         looksLeft = 5;
         readers.forEach(reader -> {
             reader.stop();
+            reader.avoidRefusingReplicas();
             reader.start(0);
         });
     }

@@ -33,8 +33,8 @@ public final class PartitionReader {
     private static final int MOST_BYTES = 16 << 10;
 
     private static final long BACKOFF_MS = 80;
-    /** How long a broker that gave no answer is left alone where others can be asked. */
-    private static final long SILENCE_MS = 10_000;
+    /** How long a reader avoids a broker where it can ask others. */
+    private static final long AVOID_MS = 10_000;
 
     private final SimClient client;
     private final History history;
@@ -59,8 +59,10 @@ public final class PartitionReader {
     /** Counts starts: an answer to a fetch of an earlier run is not read. */
     private int run;
 
-    /** A broker that gave no answer a short time ago, or 0. */
-    private int silent;
+    /** A broker that did not serve a recent fetch, or 0. */
+    private int avoided;
+
+    private boolean avoidsRefusingReplicas;
 
     private String trouble = "nothing was answered yet";
 
@@ -108,6 +110,14 @@ public final class PartitionReader {
     /** Passes the records of each later fetch to an application. */
     public void deliverTo(Consumer<List<Event.Read>> receiver) {
         application = receiver;
+    }
+
+    /**
+     * From now on, leaves a replica that refuses a fetch, as Kafka's consumer does. Until then the reader returns to it, to catch stale
+     * reads, but a replica that lags for good would take most of its time.
+     */
+    void avoidRefusingReplicas() {
+        avoidsRefusingReplicas = true;
     }
 
     /** The next offset to read. */
@@ -164,7 +174,7 @@ public final class PartitionReader {
                 .fetchOffset(position)
                 .partitionMaxBytes(random.nextBoolean() ? MOST_BYTES : 1 + random.nextInt(MOST_BYTES))
                 .build();
-        int broker = reads == Reads.LEADER ? directory.leader(partition) : directory.anyReplica(partition, silent);
+        int broker = reads == Reads.LEADER ? directory.leader(partition) : directory.anyReplica(partition, avoided);
         FetchSession session = sessions.computeIfAbsent(broker, id -> new FetchSession(partition));
         FetchRequest.Builder request = FetchRequest.builder()
                 .isolationLevel(isolationLevel())
@@ -179,13 +189,17 @@ public final class PartitionReader {
                 TIMEOUT_MS,
                 response -> {
                     if (response == null) {
-                        silent = broker;
-                        client.after(SILENCE_MS, () -> silent = 0);
+                        avoid(broker);
                     }
                     if (running && of == run) {
-                        answered(session.answer(response), since);
+                        answered(broker, session.answer(response), since);
                     }
                 });
+    }
+
+    private void avoid(int broker) {
+        avoided = broker;
+        client.after(AVOID_MS, () -> avoided = 0);
     }
 
     /** Mostly whatever there is; sometimes more than a fetch may return. */
@@ -229,7 +243,7 @@ public final class PartitionReader {
     }
 
     /** @param answer null if there was none */
-    private void answered(FetchResponse.Partition answer, long since) {
+    private void answered(int broker, FetchResponse.Partition answer, long since) {
         int of = run;
         if (answer == null) {
             retry("no answer");
@@ -247,6 +261,9 @@ public final class PartitionReader {
             history.add(new Event.Denied(client.name(), partition, position, error.toString(), since));
             reset(of);
         } else {
+            if (avoidsRefusingReplicas && error == ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+                avoid(broker);
+            }
             retry(error.toString());
         }
     }
