@@ -48,6 +48,7 @@ final class ConfigChanges {
 
     private final MetadataState state;
     private final ConfigLayers layers;
+    private final ConfigRules rules = new ConfigRules();
     private final SubscriptionRules subscriptions;
     private final List<MachineRecord> records = new ArrayList<>();
 
@@ -122,7 +123,7 @@ final class ConfigChanges {
             SortedMap<String, String> before = current(resource);
             switch (resource.type()) {
                 case ConfigResource.TOPIC -> {
-                    ConfigRules.checkTopic(after, layers);
+                    rules.checkTopic(after, layers);
                     if (!state.topicsByName.containsKey(resource.name())) {
                         throw new Refusal(
                                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + resource.name() + "' does not exist");
@@ -134,7 +135,7 @@ final class ConfigChanges {
                     validation.requireRegistry(before, after);
                 }
                 case ConfigResource.GROUP -> {
-                    ConfigRules.checkGroup(after, layers);
+                    rules.checkGroup(after, layers);
                     checkDeadLetterTopic(before, after);
                     GroupKeys.OF_FORMAT_4.stream()
                             .map(GroupKey::name)
@@ -142,13 +143,13 @@ final class ConfigChanges {
                             .forEach(name -> Refusal.unlessFormat(name, 4, state.features));
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
-                default -> ConfigRules.checkBroker(before, after);
+                default -> rules.checkBroker(before, after);
             }
             ProtectionRules.check(after, state.features);
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
             if (!validateOnly) {
-                added.warnOfIgnored();
+                added.warnOfIgnored(rules);
                 added.warnOfUnknownRacks(state.brokers.values());
             }
             addDifference(resource, before, after);
@@ -287,7 +288,7 @@ final class ConfigChanges {
     /** The items of a list in effect before this request. */
     private Set<String> items(ConfigResource resource, String name, SortedMap<String, String> set) {
         boolean topic = resource.type() == ConfigResource.TOPIC;
-        Property<?> property = ConfigRules.property(resource.type(), name);
+        Property<?> property = rules.property(resource.type(), name);
         if (property.type() != ValueType.LIST) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG,
@@ -295,9 +296,7 @@ final class ConfigChanges {
         }
         String value = set.get(name);
         if (value == null) {
-            value = topic
-                    ? ConfigRules.topicProperty(name).effective(set, layers).value()
-                    : property.defaultText();
+            value = topic ? rules.topicProperty(name).effective(set, layers).value() : property.defaultText();
         }
         return split(value == null ? "" : value);
     }

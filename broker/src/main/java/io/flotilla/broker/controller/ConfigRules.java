@@ -13,16 +13,16 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.SortedMap;
 
-/** Which dynamic configuration is accepted. Checked before it is stored, so that whoever reads it need not. */
+/** Which dynamic configuration is accepted. Checked before it is stored, so that whoever reads it need not. Made for one request. */
 final class ConfigRules {
-    private ConfigRules() {}
+    private final UnknownSettings unknown = new UnknownSettings();
 
     /**
      * Checks everything that is to be set on one topic.
      *
      * @throws Refusal when any of it is unknown, malformed, or contradicts the rest
      */
-    static void checkTopic(SortedMap<String, String> configs, ConfigLayers layers) {
+    void checkTopic(SortedMap<String, String> configs, ConfigLayers layers) {
         configs.forEach((name, value) -> parse(topicProperty(name).property(), value, ErrorCode.INVALID_CONFIG));
         long least = TopicProperties.MIN_COMPACTION_LAG_MS.value(configs, layers);
         long most = TopicProperties.MAX_COMPACTION_LAG_MS.value(configs, layers);
@@ -39,7 +39,7 @@ final class ConfigRules {
     }
 
     /** Checks everything that is to be set on brokers; see {@link #checkTopic}. */
-    static void checkBroker(SortedMap<String, String> before, SortedMap<String, String> configs) {
+    void checkBroker(SortedMap<String, String> before, SortedMap<String, String> configs) {
         configs.forEach((name, value) -> {
             Property<?> property = brokerProperty(name);
             if (property.perListener() && value != null && value.equals(before.get(name))) {
@@ -57,7 +57,7 @@ final class ConfigRules {
     }
 
     /** Checks everything that is to be set on one group; see {@link #checkTopic}. */
-    static void checkGroup(SortedMap<String, String> configs, ConfigLayers layers) {
+    void checkGroup(SortedMap<String, String> configs, ConfigLayers layers) {
         configs.forEach((name, value) -> groupKey(name).problem(value, layers).ifPresent(problem -> {
             throw new Refusal(ErrorCode.INVALID_CONFIG, problem);
         }));
@@ -79,7 +79,7 @@ final class ConfigRules {
     }
 
     /** Returns the property of this name that a type of resource has. */
-    static Property<?> property(byte resourceType, String name) {
+    Property<?> property(byte resourceType, String name) {
         return switch (resourceType) {
             case ConfigResource.TOPIC -> topicProperty(name).property();
             case ConfigResource.GROUP -> groupKey(name).property();
@@ -88,27 +88,32 @@ final class ConfigRules {
         };
     }
 
-    private static GroupKey<?> groupKey(String name) {
+    private GroupKey<?> groupKey(String name) {
         GroupKey<?> key = GroupKeys.find(name);
         if (key == null) {
-            throw unknown("group", name, NearestName.of(name, GroupKeys.all().keySet()));
+            throw unknown.refusal(
+                    "group",
+                    name,
+                    typed -> NearestName.of(typed, GroupKeys.all().keySet()));
         }
         return key;
     }
 
-    static TopicProperty<?> topicProperty(String name) {
+    TopicProperty<?> topicProperty(String name) {
         TopicProperty<?> property = TopicProperties.find(name);
         if (property == null) {
-            throw unknown(
-                    "topic", name, NearestName.of(name, TopicProperties.all().keySet()));
+            throw unknown.refusal(
+                    "topic",
+                    name,
+                    typed -> NearestName.of(typed, TopicProperties.all().keySet()));
         }
         return property;
     }
 
-    static Property<?> brokerProperty(String name) {
+    private Property<?> brokerProperty(String name) {
         Property<?> property = BrokerSettings.find(name);
         if (property == null) {
-            throw unknown("broker", name, BrokerSettings.nearest(name));
+            throw unknown.refusal("broker", name, BrokerSettings::nearest);
         }
         return property;
     }
@@ -119,10 +124,5 @@ final class ConfigRules {
         } catch (IllegalArgumentException e) {
             throw new Refusal(error, property.name() + ": " + e.getMessage());
         }
-    }
-
-    private static Refusal unknown(String kind, String name, String nearest) {
-        String hint = nearest == null ? "" : "; did you mean " + nearest + "?";
-        return new Refusal(ErrorCode.INVALID_CONFIG, "Unknown %s configuration '%s'%s".formatted(kind, name, hint));
     }
 }

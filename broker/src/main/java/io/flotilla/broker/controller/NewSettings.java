@@ -94,14 +94,14 @@ final class NewSettings {
     }
 
     /** Logs one warning that names the values without effect, if there are any. */
-    void warnOfIgnored() {
+    void warnOfIgnored(ConfigRules rules) {
         if (resource.type() == ConfigResource.GROUP || resource.type() == ConfigResource.CLIENT_METRICS) {
             return;
         }
         boolean topic = resource.type() == ConfigResource.TOPIC;
         IgnoredSettings ignored = new IgnoredSettings();
         for (String name : values.keySet()) {
-            Property<?> property = ConfigRules.property(resource.type(), name);
+            Property<?> property = rules.property(resource.type(), name);
             if (topic || property.dynamic()) {
                 ignored.addIfWithoutEffect(property);
             } else {

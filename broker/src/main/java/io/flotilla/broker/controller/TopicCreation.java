@@ -43,6 +43,7 @@ final class TopicCreation {
     private final RandomGenerator random;
     private final PartitionPlanner planner;
     private final EvenFactorPolicy evenFactors;
+    private final ConfigRules rules = new ConfigRules();
     private final List<MachineRecord> records = new ArrayList<>();
     /** Metric forms of the names this request creates. */
     private final Set<String> created = new HashSet<>();
@@ -124,7 +125,7 @@ final class TopicCreation {
             add(topic.name(), id, replicas, configs);
             records.addAll(Pins.pin(state, id, 0, topic.assignments().size()));
             if (!validateOnly) {
-                settings.warnOfIgnored();
+                settings.warnOfIgnored(rules);
                 settings.warnOfUnknownRacks(state.brokers.values());
                 EvenFactorPolicy.warnOfTwo(
                         "Topic " + topic.name(), replicas.get(0).size());
@@ -167,7 +168,7 @@ final class TopicCreation {
             }
             configs.put(entry.name(), entry.value());
         }
-        ConfigRules.checkTopic(configs, layers);
+        rules.checkTopic(configs, layers);
         ProtectionRules.check(configs, state.features);
         ProtectionRules.addDefault(topic.name(), configs, layers, state.features);
         new TieringRules(layers, state.features).check(topic.name(), Map.of(), configs);

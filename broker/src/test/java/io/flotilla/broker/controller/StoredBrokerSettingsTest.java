@@ -15,8 +15,8 @@ final class StoredBrokerSettingsTest {
         SortedMap<String, String> more = new TreeMap<>(stored);
         more.put("log.retention.ms", "60000");
 
-        assertThatCode(() -> ConfigRules.checkBroker(stored, more)).doesNotThrowAnyException();
-        assertThatThrownBy(() -> ConfigRules.checkBroker(new TreeMap<>(), more))
+        assertThatCode(() -> new ConfigRules().checkBroker(stored, more)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> new ConfigRules().checkBroker(new TreeMap<>(), more))
                 .hasMessageContaining("sasl.kerberos.principal.to.local.rules cannot be changed");
     }
 }

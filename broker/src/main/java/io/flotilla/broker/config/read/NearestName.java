@@ -15,8 +15,14 @@ public final class NearestName {
         String nearest = null;
         int fewest = Integer.MAX_VALUE;
         for (String name : names) {
+            int allowed = Math.max(1, name.length() / 3);
+            // The distance is at least the difference in length. Clients choose the length, so never compute it in
+            // vain.
+            if (Math.abs(typed.length() - name.length()) > allowed) {
+                continue;
+            }
             int distance = distance(typed, name);
-            if (distance < fewest && distance <= Math.max(1, name.length() / 3)) {
+            if (distance < fewest && distance <= allowed) {
                 nearest = name;
                 fewest = distance;
             }
