@@ -24,7 +24,9 @@ import io.flotilla.wire.message.DescribeConfigsRequest.Resource;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +37,17 @@ import java.util.function.Predicate;
  * with an empty name, what is set for all brokers. v3 has types and documentation (KIP-569).
  */
 public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest, DescribeConfigsResponse> {
+    /**
+     * Any name is a group with default settings, so a few bytes ask for kilobytes. The first mention of a topic does not count:
+     * tools describe all topics in one request, and the cluster bounds their number.
+     */
+    private static final int MAX_RESOURCES = 10_000;
+
+    /** A broker has about as many settings as this many groups. */
+    private static final int BROKER_WEIGHT = 25;
+
+    private static final String TOO_MANY = "Over " + MAX_RESOURCES + " resources; ask again for the rest";
+
     private final BrokerConfig config;
     private final MetadataCache metadata;
     private final BrokerLoggers loggers;
@@ -57,11 +70,24 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
         ConfigDescriber describer = new ConfigDescriber(layers, config.derivedDefaults(), request);
         List<DescribeConfigsResponse.Resource> results = new ArrayList<>();
+        Set<String> topics = new HashSet<>();
+        int left = MAX_RESOURCES;
         for (Resource resource : request.resources()) {
+            int weight =
+                    switch (resource.resourceType()) {
+                        case ConfigResource.TOPIC -> topics.add(resource.resourceName()) ? 0 : 1;
+                        case ConfigResource.BROKER, ConfigResource.BROKER_LOGGER -> BROKER_WEIGHT;
+                        default -> 1;
+                    };
+            if (weight > left) {
+                results.add(failed(resource, ErrorCode.POLICY_VIOLATION, TOO_MANY));
+                continue;
+            }
             try {
                 results.add(result(resource)
                         .configs(describe(image, describer, resource))
                         .build());
+                left -= weight;
             } catch (ApiException refused) {
                 results.add(failed(resource, refused.error(), refused.getMessage()));
             }
@@ -94,7 +120,7 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
     private List<Config> describe(MetadataImage image, ConfigDescriber describer, Resource asked) {
         ConfigResource resource = new ConfigResource(asked.resourceType(), asked.resourceName());
         List<String> keys = asked.configurationKeys();
-        Predicate<String> wanted = keys == null || keys.isEmpty() ? name -> true : keys::contains;
+        Predicate<String> wanted = keys == null || keys.isEmpty() ? name -> true : new HashSet<>(keys)::contains;
         if (resource.type() == ConfigResource.BROKER_LOGGER) {
             return loggers.describe(resource, wanted);
         }

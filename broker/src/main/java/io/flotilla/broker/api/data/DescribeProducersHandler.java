@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
@@ -36,6 +37,10 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
     @Override
     public CompletableFuture<DescribeProducersResponse> handle(
             RequestContext context, DescribeProducersRequest request) {
+        Repeats.checkPartitions(
+                request.topics(),
+                DescribeProducersRequest.Topic::name,
+                DescribeProducersRequest.Topic::partitionIndexes);
         MetadataImage image = partitions.image();
         return PartitionCalls.gather(request.topics(), topic -> {
                     TopicInfo info = image.topic(topic.name());

@@ -7,6 +7,7 @@ import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.acl.Operation;
@@ -49,6 +50,7 @@ public final class ConsumerGroupDescribeHandler
         if (!ConsumerGroupHeartbeatHandler.isEnabled(metadata)) {
             return CompletableFuture.failedFuture(ConsumerGroupHeartbeatHandler.disabled(metadata));
         }
+        Repeats.check(request.groupIds());
         return PartitionCalls.gather(
                         request.groupIds(),
                         id -> describe(id, context.permissions(), request.includeAuthorizedOperations()))

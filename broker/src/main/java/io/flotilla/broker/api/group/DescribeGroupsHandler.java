@@ -5,6 +5,7 @@ import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupDescription;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
@@ -32,6 +33,7 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
 
     @Override
     public CompletableFuture<DescribeGroupsResponse> handle(RequestContext context, DescribeGroupsRequest request) {
+        Repeats.check(request.groups());
         return PartitionCalls.gather(
                         request.groups(),
                         id -> GroupCalls.part(

@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
@@ -21,8 +22,10 @@ import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -59,8 +62,10 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     public CompletableFuture<OffsetFetchResponse> handle(RequestContext context, OffsetFetchRequest request) {
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         MetadataImage image = metadata.image();
+        List<OffsetFetchRequest.Group> asked = groups(context, request);
+        checkRepeats(asked, byId);
         return PartitionCalls.gather(
-                        groups(context, request),
+                        asked,
                         group -> fetchAllowed(context.permissions(), group, image, byId, request.requireStable()))
                 .thenApply(groups -> response(context, request, groups));
     }
@@ -79,6 +84,25 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
                 groups(context, request).stream()
                         .map(group -> failed(group, error))
                         .toList());
+    }
+
+    /** Partitions count too, because an offset's metadata may have kilobytes. */
+    private static void checkRepeats(List<OffsetFetchRequest.Group> groups, boolean byId) {
+        Repeats.check(groups.stream().map(OffsetFetchRequest.Group::groupId).toList());
+        Map<String, List<OffsetFetchRequest.GroupTopic>> topicsByGroup = new HashMap<>();
+        for (OffsetFetchRequest.Group group : groups) {
+            if (group.topics() != null) {
+                topicsByGroup
+                        .computeIfAbsent(group.groupId(), id -> new ArrayList<>())
+                        .addAll(group.topics());
+            }
+        }
+        for (List<OffsetFetchRequest.GroupTopic> topics : topicsByGroup.values()) {
+            Repeats.checkPartitions(
+                    topics,
+                    topic -> byId ? topic.topicId().toString() : topic.name(),
+                    OffsetFetchRequest.GroupTopic::partitionIndexes);
+        }
     }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAllowed(

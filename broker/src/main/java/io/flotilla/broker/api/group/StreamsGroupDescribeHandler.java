@@ -3,6 +3,7 @@ package io.flotilla.broker.api.group;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
@@ -33,6 +34,7 @@ public final class StreamsGroupDescribeHandler
     @Override
     public CompletableFuture<StreamsGroupDescribeResponse> handle(
             RequestContext context, StreamsGroupDescribeRequest request) {
+        Repeats.check(request.groupIds());
         return PartitionCalls.gather(request.groupIds(), id -> describe(context.permissions(), id, request))
                 .thenApply(groups -> new StreamsGroupDescribeResponse(0, groups));
     }

@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
@@ -70,6 +71,9 @@ public final class DescribeShareGroupOffsetsHandler
     @Override
     public CompletableFuture<DescribeShareGroupOffsetsResponse> handle(
             RequestContext context, DescribeShareGroupOffsetsRequest request) {
+        Repeats.check(request.groups().stream()
+                .map(DescribeShareGroupOffsetsRequest.Group::groupId)
+                .toList());
         return PartitionCalls.gather(request.groups(), group -> groups.ifEnabled(() -> offsets.list(group.groupId()))
                         .thenCompose(positions -> describe(context, group, positions))
                         .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(group, error, message))))

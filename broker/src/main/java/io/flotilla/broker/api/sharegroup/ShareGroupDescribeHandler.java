@@ -3,6 +3,7 @@ package io.flotilla.broker.api.sharegroup;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
@@ -39,6 +40,7 @@ public final class ShareGroupDescribeHandler implements Handler<ShareGroupDescri
     @Override
     public CompletableFuture<ShareGroupDescribeResponse> handle(
             RequestContext context, ShareGroupDescribeRequest request) {
+        Repeats.check(request.groupIds());
         return PartitionCalls.gather(request.groupIds(), id -> describe(id)
                         .thenApply(group ->
                                 authorized(group, context.permissions(), request.includeAuthorizedOperations()))

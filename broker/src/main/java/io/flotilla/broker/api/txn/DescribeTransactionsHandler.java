@@ -4,6 +4,7 @@ import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
@@ -38,6 +39,7 @@ public final class DescribeTransactionsHandler
     @Override
     public CompletableFuture<DescribeTransactionsResponse> handle(
             RequestContext context, DescribeTransactionsRequest request) {
+        Repeats.check(request.transactionalIds());
         return PartitionCalls.gather(
                         request.transactionalIds(),
                         id -> coordinators.run(

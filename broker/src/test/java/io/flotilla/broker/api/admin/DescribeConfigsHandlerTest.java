@@ -13,6 +13,8 @@ import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import io.flotilla.wire.message.DescribeConfigsResponse.Synonym;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class DescribeConfigsHandlerTest {
     private static final byte TOPIC = 2;
     private static final byte BROKER = 4;
+    private static final byte GROUP = 32;
 
     private final AdminFixture cluster = new AdminFixture(Map.of("log.retention.hours", "24", "num.partitions", "3"));
     private final DescribeConfigsHandler handler =
@@ -162,6 +165,33 @@ class DescribeConfigsHandlerTest {
                     .name();
             assertThat(type.name()).isEqualTo(kafka);
         }
+    }
+
+    @Test
+    void oneRequestDescribesTenThousandResourcesAndAnyNumberOfDistinctTopics() {
+        List<DescribeConfigsRequest.Resource> resources = new ArrayList<>();
+        for (int i = 0; i <= 10_000; i++) {
+            resources.add(new DescribeConfigsRequest.Resource(GROUP, "g" + i, null));
+        }
+        resources.addAll(Collections.nCopies(2, new DescribeConfigsRequest.Resource(TOPIC, "t", null)));
+
+        assertThat(errors(resources).subList(9_999, 10_003))
+                .containsExactly(
+                        ErrorCode.NONE, ErrorCode.POLICY_VIOLATION, ErrorCode.NONE, ErrorCode.POLICY_VIOLATION);
+    }
+
+    @Test
+    void aBrokerCountsAsTwentyFiveResources() {
+        List<DescribeConfigsRequest.Resource> resources =
+                Collections.nCopies(401, new DescribeConfigsRequest.Resource(BROKER, "0", List.of("num.partitions")));
+
+        assertThat(errors(resources)).endsWith(ErrorCode.NONE, ErrorCode.POLICY_VIOLATION);
+    }
+
+    private List<ErrorCode> errors(List<DescribeConfigsRequest.Resource> resources) {
+        return cluster.ask(handler, 4, new DescribeConfigsRequest(resources, false, false)).results().stream()
+                .map(result -> ErrorCode.of(result.errorCode()))
+                .toList();
     }
 
     private void set(byte type, String name, String key, String value) {
