@@ -38,8 +38,8 @@ import java.util.function.Predicate;
  */
 public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest, DescribeConfigsResponse> {
     /**
-     * Any name is a group with default settings, so a few bytes ask for kilobytes. The first mention of a topic does not count:
-     * tools describe all topics in one request, and the cluster bounds their number.
+     * Any name is a group with default settings, so a few bytes ask for kilobytes. The first mention of a topic or a
+     * configured group does not count: tools describe them all in one request, and the cluster bounds their number.
      */
     private static final int MAX_RESOURCES = 10_000;
 
@@ -71,14 +71,10 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         ConfigDescriber describer = new ConfigDescriber(layers, config.derivedDefaults(), request);
         List<DescribeConfigsResponse.Resource> results = new ArrayList<>();
         Set<String> topics = new HashSet<>();
+        Set<String> groups = new HashSet<>();
         int left = MAX_RESOURCES;
         for (Resource resource : request.resources()) {
-            int weight =
-                    switch (resource.resourceType()) {
-                        case ConfigResource.TOPIC -> topics.add(resource.resourceName()) ? 0 : 1;
-                        case ConfigResource.BROKER, ConfigResource.BROKER_LOGGER -> BROKER_WEIGHT;
-                        default -> 1;
-                    };
+            int weight = weight(image, resource, topics, groups);
             if (weight > left) {
                 results.add(failed(resource, ErrorCode.POLICY_VIOLATION, TOO_MANY));
                 continue;
@@ -115,6 +111,17 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
                         .map(resource -> failed(resource, error, message))
                         .toList())
                 .build();
+    }
+
+    /** Returns what a resource counts towards {@link #MAX_RESOURCES}, and adds it to the topics or groups seen so far. */
+    private static int weight(MetadataImage image, Resource resource, Set<String> topics, Set<String> groups) {
+        String name = resource.resourceName();
+        return switch (resource.resourceType()) {
+            case ConfigResource.TOPIC -> topics.add(name) ? 0 : 1;
+            case ConfigResource.GROUP -> !image.groupConfigs(name).isEmpty() && groups.add(name) ? 0 : 1;
+            case ConfigResource.BROKER, ConfigResource.BROKER_LOGGER -> BROKER_WEIGHT;
+            default -> 1;
+        };
     }
 
     private List<Config> describe(MetadataImage image, ConfigDescriber describer, Resource asked) {

@@ -7,7 +7,12 @@ import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterFeaturesRecord;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
@@ -168,16 +173,26 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
-    void oneRequestDescribesTenThousandResourcesAndAnyNumberOfDistinctTopics() {
+    void oneRequestDescribesTenThousandResourcesBesidesDistinctTopicsAndConfiguredGroups() {
+        ClusterFeaturesRecord levels =
+                FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 3)).toRecord();
+        cluster.host.execute(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
+        set(GROUP, "configured", "consumer.session.timeout.ms", "50000");
         List<DescribeConfigsRequest.Resource> resources = new ArrayList<>();
         for (int i = 0; i <= 10_000; i++) {
             resources.add(new DescribeConfigsRequest.Resource(GROUP, "g" + i, null));
         }
         resources.addAll(Collections.nCopies(2, new DescribeConfigsRequest.Resource(TOPIC, "t", null)));
+        resources.addAll(Collections.nCopies(2, new DescribeConfigsRequest.Resource(GROUP, "configured", null)));
 
-        assertThat(errors(resources).subList(9_999, 10_003))
+        assertThat(errors(resources).subList(9_999, 10_005))
                 .containsExactly(
-                        ErrorCode.NONE, ErrorCode.POLICY_VIOLATION, ErrorCode.NONE, ErrorCode.POLICY_VIOLATION);
+                        ErrorCode.NONE,
+                        ErrorCode.POLICY_VIOLATION,
+                        ErrorCode.NONE,
+                        ErrorCode.POLICY_VIOLATION,
+                        ErrorCode.NONE,
+                        ErrorCode.POLICY_VIOLATION);
     }
 
     @Test
