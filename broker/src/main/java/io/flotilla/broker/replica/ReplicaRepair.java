@@ -5,6 +5,7 @@ import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedSpot;
 import io.flotilla.log.model.RepairResult;
+import io.flotilla.raft.core.RaftCore;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
@@ -198,6 +199,25 @@ final class ReplicaRepair {
 
     private void later(Damage damage, String why) {
         logThrottle.log(LOG.atWarn(), "{}: {} stays corrupt for now: {}", replica.name(), damage.file(), why);
-        replica.loop().schedule(this::look, RETRY_MS);
+        RaftCore core = replica.group().core();
+        long committed = core.commitIndex();
+        boolean awaitsCommit = replica.isElected() && core.lastIndex() > committed;
+        replica.loop().schedule(() -> retry(awaitsCommit && core.commitIndex() == committed), RETRY_MS);
+    }
+
+    /**
+     * A leader that cannot read an uncommitted entry cannot bring a follower up to date, so it can neither commit nor hand over.
+     * Another leader's entries replace that one.
+     *
+     * @param stalled this replica led, and none of its waiting entries committed since the last try
+     */
+    private void retry(boolean stalled) {
+        if (stalled && replica.group().stepDown()) {
+            LOG.warn(
+                    "{}: stepped down so that the other replicas elect a leader: this one is corrupt and committed nothing for {} ms",
+                    replica.name(),
+                    RETRY_MS);
+        }
+        look();
     }
 }

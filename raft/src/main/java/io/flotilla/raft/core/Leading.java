@@ -237,6 +237,11 @@ final class Leading {
         return Quorum.isQuorum(replica.rules.deciding(replica.configuration()), canAcknowledge);
     }
 
+    /** True if the other reachable voters are enough to elect a leader. */
+    boolean hasQuorumWithoutSelf() {
+        return Quorum.isQuorum(replica.configuration(), node -> node != replica.id() && canAcknowledge(node));
+    }
+
     private boolean canAcknowledge(int node) {
         Progress peer = replication.find(node);
         return replica.isUp(node) && (peer == null || replica.rules.counts(peer.isForgetful()));

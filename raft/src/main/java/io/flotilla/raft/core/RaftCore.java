@@ -139,6 +139,17 @@ public final class RaftCore {
         return replica.isLeader() ? leading.startTransfer(target) : TransferResult.NOT_LEADER;
     }
 
+    /**
+     * Resigns and leaves the next election to the others, for a leader that cannot send them its log and so cannot transfer. This
+     * replica still refuses its vote to candidates with less of the log, so a winner has every committed entry. It stands again if
+     * nobody wins within ten seconds after the lease. Needs {@link #time}.
+     *
+     * @return false, with nothing changed, if this replica does not lead or the other reachable voters are no majority
+     */
+    public boolean stepDown() {
+        return roles.stepDown();
+    }
+
     /** The voter that has most of the log, of those that are allowed and could take over, or {@link #NO_NODE}. */
     public int mostCaughtUpVoter(IntPredicate allowed) {
         return replication.mostCaughtUpVoter(allowed);

@@ -6,6 +6,9 @@ import io.flotilla.raft.quorum.VoteResult;
 
 /** Who this replica is, and every way from one role to another (Raft figure 4, with pre-vote between). */
 final class Roles {
+    /** How long a leader that stepped down leaves the election to the others, once their promises to it have ended. */
+    private static final long ABSTAIN_NANOS = 10_000_000_000L;
+
     private final Replica replica;
     private final Election election;
     private final Following following;
@@ -17,6 +20,11 @@ final class Roles {
     private int resignedTerm;
 
     private int ticksSinceResigned;
+
+    /** This replica stepped down and has heard of no leader since. It does not stand before {@link #abstainsUntilNanos}. */
+    private boolean abstains;
+
+    private long abstainsUntilNanos;
 
     Roles(Replica replica, Election election, Following following, Leading leading, Reads reads, Lease lease) {
         this.reads = reads;
@@ -47,15 +55,29 @@ final class Roles {
         reads.stop();
         replica.force(null);
         replica.become(Role.FOLLOWER, leaderId);
+        abstains &= leaderId == RaftCore.NO_NODE;
         leading.stop();
         election.restartTimer();
     }
 
     /** Stands for election if this replica is a voter and has no leader that lives. Pre-vote comes first (thesis 9.6). */
     void campaign() {
-        if (election.isTimerRunning() && !lease.isPromised()) {
+        abstains &= abstainsUntilNanos - replica.nowNanos() > 0;
+        if (election.isTimerRunning() && !lease.isPromised() && !abstains) {
             conclude(election.askPreVotes());
         }
+    }
+
+    /** See {@link RaftCore#stepDown}. */
+    boolean stepDown() {
+        if (!replica.isLeader() || !leading.hasQuorumWithoutSelf()) {
+            return false;
+        }
+        resign();
+        becomeFollower(replica.term(), RaftCore.NO_NODE);
+        abstains = true;
+        abstainsUntilNanos = replica.nowNanos() + replica.options.leaseNanos() + ABSTAIN_NANOS;
+        return true;
     }
 
     /** Starts a term with this replica as candidate (Raft 5.2). */

@@ -268,6 +268,17 @@ public final class RaftGroup {
         return transferLeadership(core.mostCaughtUpVoter(allowed)) == TransferResult.STARTED;
     }
 
+    /** Resigns so that the others elect a leader; see {@link RaftCore#stepDown}. Returns whether it did. */
+    public boolean stepDown() {
+        if (closed) {
+            return false;
+        }
+        core.time(host.nanoTime());
+        boolean steppedDown = core.stepDown();
+        input(() -> {});
+        return steppedDown;
+    }
+
     /** Stops the group because of a broken invariant or a failed disk, and says so once. */
     public void fail(Throwable cause) {
         if (!closed) {

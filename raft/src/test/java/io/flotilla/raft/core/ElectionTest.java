@@ -13,12 +13,14 @@ import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.CommitNotice;
 import io.flotilla.raft.message.ConfirmRequest;
 import io.flotilla.raft.message.EntryRef;
+import io.flotilla.raft.message.LeaderResigned;
 import io.flotilla.raft.message.TimeoutNow;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Who may lead, and who may not. */
@@ -214,6 +216,64 @@ class ElectionTest {
         old.step(2, AppendResponse.rejected(5, 0, 0, 0));
         assertThat(old.role()).isEqualTo(Role.FOLLOWER);
         assertThat(old.term()).isEqualTo(5);
+    }
+
+    @Test
+    void aLeaderThatStepsDownStandsAgainOnlyIfNobodyWinsInTime() {
+        RaftCore core = leader();
+        assertThat(core.stepDown()).isTrue();
+        assertThat(drain(core)).isEqualTo(new LeaderResigned(1));
+
+        core.time(TimeUnit.SECONDS.toNanos(9));
+        tickPastElectionTimeout(core);
+        assertThat(core.role()).isEqualTo(Role.FOLLOWER);
+
+        core.time(TimeUnit.SECONDS.toNanos(10));
+        core.tick();
+        assertThat(core.role()).isEqualTo(Role.PRE_CANDIDATE);
+    }
+
+    @Test
+    void aLeaderThatSteppedDownCanReplaceItsSuccessorAtOnce() {
+        RaftCore core = leader();
+        core.stepDown();
+        core.step(2, append(2, 1, 1, 1));
+
+        core.nodeDown(2);
+        core.campaign();
+
+        assertThat(core.role()).isEqualTo(Role.PRE_CANDIDATE);
+    }
+
+    @Test
+    void aLeaderThatSteppedDownRefusesACandidateThatLacksItsEntries() {
+        RaftCore core = leader();
+        core.stepDown();
+        drain(core);
+
+        core.step(3, new VoteRequest(2, 0, 0, false, false, 0));
+
+        assertThat(drain(core)).isEqualTo(new VoteResponse(2, false, false));
+    }
+
+    @Test
+    void onlyALeaderWhoseFollowersAreAMajorityStepsDown() {
+        RaftCore core = leader();
+        core.nodeDown(3);
+        assertThat(core.stepDown()).isFalse();
+
+        core.nodeUp(3);
+        core.step(3, AppendResponse.accepted(1, 0, 0).ofForgetful(7));
+        assertThat(core.stepDown()).isFalse();
+        assertThat(core.role()).isEqualTo(Role.LEADER);
+
+        assertThat(follower().stepDown()).isFalse();
+    }
+
+    private static void tickPastElectionTimeout(RaftCore core) {
+        for (int tick = 0; tick < 2 * LoneCore.OPTIONS.electionTimeoutTicks(); tick++) {
+            core.tick();
+        }
     }
 
     @Test
