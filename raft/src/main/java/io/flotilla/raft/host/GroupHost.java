@@ -288,10 +288,18 @@ public final class GroupHost {
             if (kind == OPEN) {
                 answers.add(group.id());
                 group.peerMissed(from);
+            } else if (isStranger(from, group.core())) {
+                // The answer may be to a replica that closed here since. Then the sender takes the group for closed.
+                answers.add(group.id());
             }
             group.peerUp(from);
         }
         sendGroups(from, OPEN_TOO, answers);
+    }
+
+    /** True if a replica knows this node neither as a member nor as up, and so may never have announced itself there. */
+    private static boolean isStranger(int node, RaftCore core) {
+        return !core.peersUp().contains(node) && !core.configuration().members().contains(node);
     }
 
     /**

@@ -50,6 +50,33 @@ class ComingAndGoingTest extends ThreeBrokers {
         assertThat(member(3).storage.records()).containsExactly("a");
     }
 
+    /** The answers to the first replica's notice can arrive before it closes, between the two replicas, or at the second one. */
+    @Test
+    void aReplicaThatIsRecreatedRightAfterItOpenedIsFound() {
+        int group = 0;
+        for (int tasksWhileOpen = 0; tasksWhileOpen < 12; tasksWhileOpen++) {
+            for (int tasksWhileClosed = 0; tasksWhileClosed < 12; tasksWhileClosed++, group++) {
+                HostCluster.Member leader = cluster.node(1).open(group);
+                cluster.node(2).open(group);
+                cluster.run();
+                leader.propose("a");
+                cluster.run();
+
+                cluster.node(3).open(group);
+                cluster.runTasks(tasksWhileOpen);
+                cluster.node(3).host.close(HostCluster.groupId(group));
+                cluster.runTasks(tasksWhileClosed);
+                HostCluster.Member recreated = cluster.node(3).openKnowingNobody(group);
+                cluster.run();
+                cluster.tick(HostCluster.ELECTION_TICKS);
+
+                assertThat(recreated.storage.records())
+                        .as("after %d tasks while open and %d while closed", tasksWhileOpen, tasksWhileClosed)
+                        .containsExactly("a");
+            }
+        }
+    }
+
     /** Only what is remembered shows: a replica that knows no members can tell nobody else that it is open. */
     @Test
     void whereGroupsOfOtherShardsAreOpenIsNotRemembered() {

@@ -115,6 +115,13 @@ final class HostCluster {
         }
     }
 
+    /** Runs at most this many tasks, and leaves the other frames under way. */
+    void runTasks(int count) {
+        for (int i = 0; i < count && !queue.isEmpty(); i++) {
+            queue.remove().run();
+        }
+    }
+
     void tick(int count) {
         for (int i = 0; i < count; i++) {
             nodes.values().forEach(Node::tick);
