@@ -10,6 +10,11 @@ public interface Scheduler {
     /** The event loop with this number, from 0 to {@code loops() - 1}. */
     EventLoop loop(int number);
 
+    /** A loop that owns no partition or connection, so that its tasks may take seconds. */
+    default EventLoop largeRequestLoop() {
+        return loop(0);
+    }
+
     /** Runs tasks that block (file reads, compaction, recovery). Results go back to a loop as a task. */
     Executor blocking();
 

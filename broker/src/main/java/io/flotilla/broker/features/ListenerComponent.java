@@ -71,8 +71,14 @@ public final class ListenerComponent implements Component {
         ControllerForwarder forwarder =
                 new ControllerForwarder(config.nodeId(), parts.leaders(), parts.peers(), environment.clock());
         RequestLimits limits = RequestLimits.of(config.queuedRequestBytes());
-        Dispatcher dispatcher =
-                new Dispatcher(table, limits, forwarder, parts.quotas(), environment.clock(), parts.metrics());
+        Dispatcher dispatcher = new Dispatcher(
+                table,
+                limits,
+                forwarder,
+                parts.quotas(),
+                environment.scheduler().largeRequestLoop(),
+                environment.clock(),
+                parts.metrics());
         parts.shards().watchRequestBudget(dispatcher::isBudgetExhausted);
         listeners = BoundListeners.bind(
                 config, environment.network(), dispatcher, parts.peerLinks(), authenticators, tickets, this::security);

@@ -3,6 +3,7 @@ package io.flotilla.broker.net;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.Scheduler;
+import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
@@ -40,6 +41,12 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private final NettyTransport transport;
     private final EventLoopGroup group;
     private final List<NettyLoop> loops = new ArrayList<>();
+
+    /** Its thread starts with its first task. */
+    private final DefaultEventLoop largeRequestThread =
+            new DefaultEventLoop(new DefaultThreadFactory("flotilla-large-requests", true));
+
+    private final NettyLoop largeRequestLoop = new NettyLoop(largeRequestThread);
     private final ProcessorLoad load = ProcessorLoad.ofSystem();
     private final ThreadPoolExecutor blocking;
     private final int blockingThreads;
@@ -106,6 +113,11 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     @Override
     public EventLoop loop(int number) {
         return loops.get(number);
+    }
+
+    @Override
+    public EventLoop largeRequestLoop() {
+        return largeRequestLoop;
     }
 
     @Override
@@ -191,6 +203,10 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
             if (!awaitDiskPools()) {
                 LOG.warn("Blocking work did not end within {} s; shutting down without it", SHUTDOWN_SECONDS);
             }
+            // Before the other loops, because its tasks end with a task for one of them.
+            largeRequestThread
+                    .shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+                    .await(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
             // A frame that another thread sends is a task of the loop, and its flush is another one.
             awaitTurn();
             awaitTurn();

@@ -3,6 +3,7 @@ package io.flotilla.broker.request;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
@@ -24,12 +25,25 @@ public final class Dispatcher {
     private final Clock clock;
     private final RequestBudget budget;
     private final UnsentResponses unsent;
+    private final LargeRequests largeRequests;
     private final AtomicLong connections = new AtomicLong();
 
     /** Creates a dispatcher without quotas. */
     public Dispatcher(
-            HandlerTable table, RequestLimits limits, ControllerForwarder forwarder, Clock clock, Metrics metrics) {
-        this(table, limits, forwarder, new Quotas(QuotaWindows.DEFAULT, clock, metrics), clock, metrics);
+            HandlerTable table,
+            RequestLimits limits,
+            ControllerForwarder forwarder,
+            EventLoop largeRequestLoop,
+            Clock clock,
+            Metrics metrics) {
+        this(
+                table,
+                limits,
+                forwarder,
+                new Quotas(QuotaWindows.DEFAULT, clock, metrics),
+                largeRequestLoop,
+                clock,
+                metrics);
     }
 
     public Dispatcher(
@@ -37,6 +51,7 @@ public final class Dispatcher {
             RequestLimits limits,
             ControllerForwarder forwarder,
             Quotas quotas,
+            EventLoop largeRequestLoop,
             Clock clock,
             Metrics metrics) {
         this.quotas = quotas;
@@ -46,6 +61,7 @@ public final class Dispatcher {
         this.clock = clock;
         this.budget = new RequestBudget(limits.maxBytes());
         this.unsent = new UnsentResponses(limits.maxBytes() / 2);
+        this.largeRequests = new LargeRequests(this, largeRequestLoop, clock);
         metrics.requestBytesInFlight.follow(budget::used);
     }
 
@@ -86,6 +102,10 @@ public final class Dispatcher {
 
     UnsentResponses unsent() {
         return unsent;
+    }
+
+    LargeRequests largeRequests() {
+        return largeRequests;
     }
 
     HandlerTable table() {

@@ -19,20 +19,32 @@ final class Exchange {
     private final ByteBuf frame;
 
     private final int frameBytes;
+    private final boolean large;
     private final long arrivedNanos;
     /** Null until the request is answered. */
     private Reply reply;
 
     private long answeredNanos;
 
-    /** @param frame the request's, which has been read; released at once, or with the answer if it is needed until then */
-    Exchange(Route route, short version, int correlationId, ByteBuf frame, int frameBytes, long arrivedNanos) {
+    /**
+     * @param frame the request's; released at once, or with the answer if it is needed until then
+     * @param large whether {@link LargeRequests} has yet to read the frame
+     */
+    Exchange(
+            Route route,
+            short version,
+            int correlationId,
+            ByteBuf frame,
+            int frameBytes,
+            boolean large,
+            long arrivedNanos) {
+        this.large = large;
         this.route = route;
         this.version = version;
         this.correlationId = correlationId;
         this.frameBytes = frameBytes;
         this.arrivedNanos = arrivedNanos;
-        if (route.keepsFrame()) {
+        if (large || route.keepsFrame()) {
             this.frame = frame;
         } else {
             this.frame = null;
@@ -54,6 +66,11 @@ final class Exchange {
 
     boolean isProduce() {
         return route.api() == ApiKey.PRODUCE;
+    }
+
+    /** Whether it may run together with other produces. A large one starts on another loop, and could change places with them. */
+    boolean isPipelined() {
+        return isProduce() && !large;
     }
 
     long arrivedNanos() {
@@ -88,17 +105,28 @@ final class Exchange {
 
     /** The response frame, or null when there is none to send. Counts the exchange; to be called once. */
     ByteBuf encode(ByteBufAllocator allocator) {
-        ByteBuf response = null;
-        if (reply instanceof Reply.Message answer) {
-            route.metrics().countErrors(answer.message());
-            response = FrameEncoder.response(allocator, answer.message(), version, correlationId);
-        } else if (reply instanceof Reply.Encoded answer) {
-            countErrors(answer.body());
-            response = FrameEncoder.response(allocator, route.api(), answer.body(), version, correlationId);
-        }
+        ByteBuf response = frame(reply, allocator);
         route.metrics()
                 .answered(answeredNanos - arrivedNanos, frameBytes, response == null ? 0 : response.readableBytes());
         return response;
+    }
+
+    /** Encodes a reply before it becomes the {@link #answer}. Any thread. */
+    Reply framed(Reply unencoded, ByteBufAllocator allocator) {
+        ByteBuf response = frame(unencoded, allocator);
+        return response == null ? unencoded : new Reply.Frame(response);
+    }
+
+    private ByteBuf frame(Reply of, ByteBufAllocator allocator) {
+        if (of instanceof Reply.Message answer) {
+            route.metrics().countErrors(answer.message());
+            return FrameEncoder.response(allocator, answer.message(), version, correlationId);
+        }
+        if (of instanceof Reply.Encoded answer) {
+            countErrors(answer.body());
+            return FrameEncoder.response(allocator, route.api(), answer.body(), version, correlationId);
+        }
+        return of instanceof Reply.Frame answer ? answer.frame() : null;
     }
 
     /** Decodes what the metadata leader answered, which only administrative requests need. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers one API. Called on the connection's event loop; must not block. The request and the buffers in it belong to the
+ * Answers one API. Called on {@link RequestContext#loop}; must not block. The request and the buffers in it belong to the
  * frame, which is kept until the returned future completes; retain what must live longer.
  *
  * @param <Q> the request
@@ -41,6 +41,14 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
     /** Whether the metadata leader must answer; elsewhere the dispatcher forwards the request to it. */
     default boolean onController() {
         return false;
+    }
+
+    /**
+     * The most list elements that a client's request may have, from 10,000 to a million; a larger one gets POLICY_VIOLATION. Lower
+     * it if the request becomes one command to a state machine, which runs on a loop that serves partitions.
+     */
+    default int maxElements() {
+        return onController() ? 100_000 : 1_000_000;
     }
 
     /** Whether a request concerns only this broker, which then answers it although the API is {@link #onController()}. */

@@ -17,6 +17,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ final class KafkaConnection implements ConnectionHandler {
     /** Requests that were read and have not started, in order. More than one only if they arrived together with the connection's end. */
     private final Deque<Waiting> waiting = new ArrayDeque<>(1);
 
-    private final HeldRecords fetchMemory = new HeldRecords();
+    private final HeldRecords fetchMemory;
 
     private Connection connection;
     private ProduceAdmission admission;
@@ -62,30 +63,8 @@ final class KafkaConnection implements ConnectionHandler {
     /** Runs once no request is in flight; null unless {@link #pause} waits for that. */
     private Runnable whenIdle;
 
+    /** A large request has only its body. */
     private record Waiting(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {}
-
-    /** The records of the running fetch. Fetches that run together would otherwise all find the memory free. */
-    private final class HeldRecords implements FetchMemory {
-        private long held;
-
-        @Override
-        public int getAsInt() {
-            return dispatcher.unsent().getAsInt();
-        }
-
-        @Override
-        public void hold(int bytes) {
-            held += bytes;
-            dispatcher.unsent().add(bytes);
-        }
-
-        void release() {
-            if (held > 0) {
-                dispatcher.unsent().add(-held);
-                held = 0;
-            }
-        }
-    }
 
     /** @param peer whether another broker is at the other end, who may use private APIs */
     KafkaConnection(Dispatcher dispatcher, RequestLimits limits, boolean peer, String listener) {
@@ -93,6 +72,7 @@ final class KafkaConnection implements ConnectionHandler {
         this.limits = limits;
         this.logThrottle = dispatcher.table().logThrottle();
         this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
+        this.fetchMemory = new HeldRecords(dispatcher.unsent());
         this.peer = peer;
         this.principal = peer ? Principal.BROKER : Principal.ANONYMOUS;
         this.listener = listener;
@@ -192,10 +172,13 @@ final class KafkaConnection implements ConnectionHandler {
         if (route == null || !route.forClients() && !peer) {
             refuse(frame, "API " + header.requestApiKey() + ", which this broker does not answer");
         } else if (route.api().supports(version)) {
-            ByteBuf body = route.onController() ? frame.slice() : null;
-            ApiMessage request = route.read(frame, version);
+            int bodyStart = frame.readerIndex();
+            ApiMessage request = LargeRequests.readIfSmall(route, frame, version, peer);
+            boolean large = request == null;
+            ByteBuf body =
+                    large || route.onController() ? frame.readerIndex(bodyStart).slice() : null;
             long now = dispatcher.clock().nanoTime();
-            Exchange exchange = new Exchange(route, version, header.correlationId(), frame, frameBytes, now);
+            Exchange exchange = new Exchange(route, version, header.correlationId(), frame, frameBytes, large, now);
             client.received(principal, clientAddress, header.clientId(), frameBytes, now);
             if (!listed) {
                 introduce(request);
@@ -218,9 +201,9 @@ final class KafkaConnection implements ConnectionHandler {
         }
     }
 
-    private RequestContext context(RequestHeader header, long waitedNanos) {
+    private RequestContext context(RequestHeader header, boolean large, long waitedNanos) {
         return new RequestContext(
-                connection.loop(),
+                large ? dispatcher.largeRequests().loop() : connection.loop(),
                 header.requestApiVersion(),
                 header.clientId(),
                 clientAddress,
@@ -237,7 +220,7 @@ final class KafkaConnection implements ConnectionHandler {
         inFlight.add(exchange);
         bytesInFlight += exchange.frameBytes();
         if (peer || (waiting.isEmpty() && mayStart(exchange))) {
-            start(exchange, context(header, 0), request, body);
+            start(exchange, context(header, request == null, 0), request, body);
         } else {
             waiting.add(new Waiting(exchange, header, request, body));
         }
@@ -251,7 +234,7 @@ final class KafkaConnection implements ConnectionHandler {
         }
         return running == 0
                 ? closed || !exchange.isFetch() || connection.isWritable()
-                : producing && exchange.isProduce();
+                : producing && exchange.isPipelined();
     }
 
     /** Also runs after the connection has closed: a producer with acks=0 leaves as soon as it has sent its records. */
@@ -260,7 +243,11 @@ final class KafkaConnection implements ConnectionHandler {
             Waiting next = waiting.remove();
             long waitedNanos = dispatcher.clock().nanoTime() - next.exchange().arrivedNanos();
             throttle.beginWork();
-            start(next.exchange(), context(next.header(), waitedNanos), next.request(), next.body());
+            start(
+                    next.exchange(),
+                    context(next.header(), next.request() == null, waitedNanos),
+                    next.request(),
+                    next.body());
             throttle.endWork();
         }
         adjustReading();
@@ -268,11 +255,13 @@ final class KafkaConnection implements ConnectionHandler {
 
     private void start(Exchange exchange, RequestContext context, ApiMessage request, ByteBuf body) {
         running++;
-        producing = exchange.isProduce();
-        throttle.started(context, request, exchange.frameBytes());
+        producing = exchange.isPipelined();
+        throttle.started(context, exchange, request);
         admission.started(exchange, request);
         if (closed && exchange.isFetch()) {
             finish(exchange, new Reply.None(), null);
+        } else if (request == null) {
+            answerLarge(exchange, context, body);
         } else {
             dispatcher
                     .answer(exchange.route(), context, request, body)
@@ -280,10 +269,27 @@ final class KafkaConnection implements ConnectionHandler {
         }
     }
 
+    private void answerLarge(Exchange exchange, RequestContext context, ByteBuf body) {
+        LargeRequests large = dispatcher.largeRequests();
+        LongConsumer worked = nanos -> onLoop(() -> throttle.addWork(nanos));
+        large.answer(exchange.route(), context, body, worked)
+                .thenComposeAsync(
+                        reply -> large.encode(
+                                exchange, throttle.answered(exchange, reply), connection.allocator(), worked),
+                        connection.loop())
+                .whenComplete((reply, failure) -> onLoop(() -> {
+                    if (closed) {
+                        // The handler may have started after the first call, and opened a session.
+                        dispatcher.table().disconnected(id);
+                    }
+                    finishCharged(exchange, reply, failure);
+                }));
+    }
+
     /** The one request whose version need not be known: the answer is how clients find out (KIP-511). */
     private void answerUnsupportedApiVersions(Route route, RequestHeader header, ByteBuf frame, int frameBytes) {
         long now = dispatcher.clock().nanoTime();
-        Exchange exchange = new Exchange(route, (short) 0, header.correlationId(), frame, frameBytes, now);
+        Exchange exchange = new Exchange(route, (short) 0, header.correlationId(), frame, frameBytes, false, now);
         inFlight.add(exchange);
         bytesInFlight += frameBytes;
         running++;
@@ -293,9 +299,12 @@ final class KafkaConnection implements ConnectionHandler {
     }
 
     private void finish(Exchange exchange, Reply reply, Throwable failure) {
+        finishCharged(exchange, failure == null ? throttle.answered(exchange, reply) : null, failure);
+    }
+
+    private void finishCharged(Exchange exchange, Reply reply, Throwable failure) {
         exchange.answer(
-                failure == null ? throttle.answered(exchange, reply) : new Reply.None(),
-                dispatcher.clock().nanoTime());
+                failure == null ? reply : new Reply.None(), dispatcher.clock().nanoTime());
         bytesInFlight -= exchange.frameBytes();
         if (--running == 0 && !waiting.isEmpty()) {
             // In a turn of its own: this may run inside a partition's commit, which the next request must see

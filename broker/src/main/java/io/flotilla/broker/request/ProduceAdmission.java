@@ -103,15 +103,15 @@ final class ProduceAdmission implements FrameAdmission {
         }
     }
 
-    /** @param request null if its version is unknown */
+    /** @param request null if it is large, or its version is unknown */
     void started(Exchange exchange, @Nullable ApiMessage request) {
         runningRequests++;
         budget.take(exchange.keptBytes());
-        if (request != null && exchange.isProduce()) {
+        if (exchange.isProduce()) {
             runningProduceBytes += exchange.frameBytes();
             // The first condition spares a broker that keeps up the look-up of the partitions.
             long share = budget.partitionShare();
-            if (budget.used() > share && exchange.route().heldBytes(request) > share) {
+            if (budget.used() > share && request != null && exchange.route().heldBytes(request) > share) {
                 aboveShare = exchange;
             }
         }

@@ -11,6 +11,9 @@ sealed interface Reply {
     /** A response's body as another broker encoded it; owned by whoever holds this. */
     record Encoded(ByteBuf body) implements Reply {}
 
+    /** A whole response frame; owned by whoever holds this. */
+    record Frame(ByteBuf frame) implements Reply {}
+
     /** Nothing: the client asked for no response. */
     record None() implements Reply {}
 

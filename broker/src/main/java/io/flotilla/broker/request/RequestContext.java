@@ -9,7 +9,7 @@ import io.flotilla.wire.frame.ApiKey;
 /**
  * Who asks, and how.
  *
- * @param loop the connection's event loop, on which the handler is called
+ * @param loop the event loop on which the handler is called: the connection's, unless the request is large
  * @param apiVersion version of the request, and of the response
  * @param clientId as the client calls itself; may be null
  * @param clientAddress the client's address without port, e.g. {@code 127.0.0.1}

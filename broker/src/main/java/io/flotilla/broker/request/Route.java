@@ -54,6 +54,10 @@ public final class Route {
         return api.requestHasRecords() || onController();
     }
 
+    int maxElements() {
+        return handler.maxElements();
+    }
+
     /** Whether a client may ask it. */
     boolean forClients() {
         return !api.isPrivate() || handler.forCommands();

@@ -81,8 +81,17 @@ final class Throttle {
         }
     }
 
-    /** A produce pays when it starts, so that the ones behind it are not read while it waits for its commit. */
-    void started(RequestContext context, ApiMessage request, int frameBytes) {
+    /** Counts time that another loop spent on a request. */
+    void addWork(long nanos) {
+        workedNanos += nanos;
+    }
+
+    /**
+     * A produce pays when it starts, so that the ones behind it are not read while it waits for its commit.
+     *
+     * @param request null if it is large
+     */
+    void started(RequestContext context, Exchange exchange, @Nullable ApiMessage request) {
         if (quotas.isEmpty() || context.principal().equals(Principal.BROKER)) {
             client = null;
             workedNanos = 0;
@@ -94,9 +103,9 @@ final class Throttle {
         // Every login starts with this request, and must not pause for what other anonymous connections did.
         chargesTime =
                 !(request instanceof ApiVersionsRequest && context.principal().equals(Principal.ANONYMOUS));
-        if (request instanceof ProduceRequest produce) {
-            chargesTime = produce.acks() != 0;
-            mute(client.record(QuotaKey.PRODUCE, frameBytes));
+        if (exchange.isProduce()) {
+            chargesTime = !(request instanceof ProduceRequest produce && produce.acks() == 0);
+            mute(client.record(QuotaKey.PRODUCE, exchange.frameBytes()));
         }
     }
 

@@ -28,6 +28,7 @@ public abstract class DispatcherFixture {
     final NoLeaks noLeaks = new NoLeaks();
 
     public final TestLoop loop = new TestLoop();
+    public final TestLoop largeRequestLoop = new TestLoop();
     public final TestHandler<HeartbeatRequest, HeartbeatResponse> heartbeats =
             new TestHandler<>(ApiKey.HEARTBEAT, false, error -> HeartbeatResponse.builder()
                     .errorCode(error.code())
@@ -50,6 +51,7 @@ public abstract class DispatcherFixture {
                     metrics),
             LIMITS,
             null,
+            largeRequestLoop,
             loop,
             metrics);
     public final List<TestConnection> connections = new ArrayList<>();

@@ -18,6 +18,7 @@ import io.flotilla.wire.message.ForwardRequest;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -35,6 +36,7 @@ class ForwardingTest {
     final NoLeaks noLeaks = new NoLeaks();
 
     private final TestLoop loop = new TestLoop();
+    private final TestLoop largeRequestLoop = new TestLoop();
     private final TestHandler<DeleteTopicsRequest, DeleteTopicsResponse> here = handler();
     private final TestHandler<DeleteTopicsRequest, DeleteTopicsResponse> there = handler();
     private final Queue<PeerException> failures = new ArrayDeque<>();
@@ -105,6 +107,7 @@ class ForwardingTest {
                 new HandlerTable(List.of(handler), Optional::empty, loop, metrics),
                 RequestLimits.of(1 << 20),
                 forwarder,
+                largeRequestLoop,
                 loop,
                 metrics);
     }
@@ -150,6 +153,41 @@ class ForwardingTest {
         loop.advance(10);
         assertThat(result(7).errorCode()).isEqualTo(ErrorCode.TOPIC_DELETION_DISABLED.code());
         assertThat(here.asked).isEmpty();
+    }
+
+    @Test
+    void neitherBrokerHandlesALargeRequestOnAConnectionsLoop() {
+        lead(2);
+        client.request(requestOf(100_000), VERSION, 1);
+        runBothLoops();
+        assertThat(there.asked(0).context().loop()).isSameAs(largeRequestLoop);
+        assertThat(there.asked(0).request().topics()).hasSize(100_000);
+
+        there.answer(0, response("t", ErrorCode.TOPIC_DELETION_DISABLED));
+        runBothLoops();
+        assertThat(result(1).errorCode()).isEqualTo(ErrorCode.TOPIC_DELETION_DISABLED.code());
+    }
+
+    @Test
+    void aRequestOverTheLimitNeverReachesTheLeader() {
+        lead(2);
+        client.request(requestOf(100_001), VERSION, 1);
+        runBothLoops();
+        assertThat(result(1).errorCode()).isEqualTo(ErrorCode.POLICY_VIOLATION.code());
+        assertThat(there.asked).isEmpty();
+    }
+
+    private static DeleteTopicsRequest requestOf(int topics) {
+        return DeleteTopicsRequest.builder()
+                .topics(Collections.nCopies(topics, request("t").topics().get(0)))
+                .build();
+    }
+
+    private void runBothLoops() {
+        for (int hop = 0; hop < 10; hop++) {
+            largeRequestLoop.run();
+            loop.advance(1);
+        }
     }
 
     @Test

@@ -75,7 +75,7 @@ class GatekeeperTest {
 
     @Test
     void aClientCannotForwardUnderAnotherName() {
-        Dispatcher dispatcher = new Dispatcher(table, RequestLimits.of(1 << 20), null, loop, new Metrics());
+        Dispatcher dispatcher = new Dispatcher(table, RequestLimits.of(1 << 20), null, loop, loop, new Metrics());
         TestConnection client = new TestConnection(loop, dispatcher.client("PLAINTEXT"));
         client.request(envelope(ADMIN.toString()), 0, 1);
         assertThat(client.isClosed()).isTrue();

@@ -17,6 +17,7 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
     private final boolean onController;
     private final Function<ErrorCode, R> error;
     public final List<Asked<Q, R>> asked = new ArrayList<>();
+    final List<Long> disconnected = new ArrayList<>();
     /** Thrown at whoever asks, unless it is null. */
     Error thrown;
 
@@ -59,6 +60,11 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
         CompletableFuture<R> answer = new CompletableFuture<>();
         asked.add(new Asked<>(context, request, answer));
         return answer;
+    }
+
+    @Override
+    public void disconnected(long connectionId) {
+        disconnected.add(connectionId);
     }
 
     @Override

@@ -61,6 +61,7 @@ class ThrottleTest {
     private final List<TestConnection> connections = new ArrayList<>();
     private long servedBytes;
     private int batchBytes = 10_000;
+    private long fetchNanos;
 
     private final Dispatcher dispatcher = new Dispatcher(
             new HandlerTable(
@@ -74,6 +75,7 @@ class ThrottleTest {
             RequestLimits.of(1 << 30),
             null,
             test.quotas,
+            loop,
             clock,
             test.metrics);
 
@@ -100,6 +102,7 @@ class ThrottleTest {
         int allowed = Math.min(1 << 20, test.quotas.fetchBytes(context.principal(), context.clientId()));
         int bytes = allowed == 0 ? 0 : Math.max(1, allowed / batchBytes) * batchBytes;
         servedBytes += bytes;
+        workedNanos += fetchNanos;
         var partition = FetchResponse.Partition.builder()
                 .records(Unpooled.wrappedBuffer(new byte[bytes]))
                 .build();
@@ -151,6 +154,25 @@ class ThrottleTest {
         test.set(ANY_CLIENT, QuotaKey.PRODUCE, RATE);
         flood(clients, version, () -> produce(acks));
         assertThat(servedBytes / SECONDS).isCloseTo(RATE, withinPercentage(10));
+    }
+
+    @Test
+    void aLargeRequestPaysForItsTime() {
+        test.set(ANY_CLIENT, QuotaKey.REQUEST, 1);
+        TestConnection client = connect();
+        fetchNanos = 5_000_000_000L;
+        client.request(LargeRequestsTest.fetchOf(20_000), 12, 1);
+        loop.run();
+        assertThat(client.response(ApiKey.FETCH, 12, 1).throttleTimeMs()).isPositive();
+    }
+
+    @Test
+    void aLargeProducePaysForItsBytes() {
+        test.set(ANY_CLIENT, QuotaKey.PRODUCE, 1_000);
+        TestConnection client = connect();
+        client.request(LargeRequestsTest.produceOf(20_000), 9, 1);
+        loop.run();
+        assertThat(client.response(ApiKey.PRODUCE, 9, 1).throttleTimeMs()).isPositive();
     }
 
     /** A batch of 150,000 bytes is larger than the quota's whole window. */

@@ -110,6 +110,7 @@ import io.flotilla.wire.message.WriteShareStateRequest;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The APIs this module has definitions for, in the order of their numbers. Which of them a broker offers is for its handlers
@@ -310,7 +311,12 @@ public enum ApiKey {
      * @throws MalformedMessageException if the bytes are not such a request
      */
     public ApiMessage readRequest(ByteBuf in, short version) {
-        return api.requestReader().read(in, version);
+        return api.readRequest(in, version);
+    }
+
+    /** Like the shorter form, but returns null and consumes nothing if the request's lists have more than {@code maxElements} in all. */
+    public @Nullable ApiMessage readRequest(ByteBuf in, short version, int maxElements) {
+        return api.readRequest(in, version, maxElements);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.flotilla.wire.message;
 
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a definition says about an API; the generated requests hold one each.
@@ -17,12 +18,38 @@ public record Api(
         short highestVersion,
         short lowestFlexibleVersion,
         boolean requestHasRecords,
-        Reader requestReader,
+        RequestReader requestReader,
         Reader responseReader) {
 
     /** The {@code read} method of a message. */
     @FunctionalInterface
     public interface Reader {
         ApiMessage read(ByteBuf in, short version);
+    }
+
+    /** The {@code read} method of a request. */
+    @FunctionalInterface
+    public interface RequestReader {
+        ApiMessage read(ByteBuf in, short version, ElementLimit limit);
+    }
+
+    /** Reads a request of up to a million list elements, or throws {@link MalformedMessageException}. */
+    public ApiMessage readRequest(ByteBuf in, short version) {
+        return requestReader.read(in, version, ElementLimit.forRequest(in));
+    }
+
+    /** Like the shorter form, but returns null and consumes nothing if the request's lists have more than {@code maxElements} in all. */
+    public @Nullable ApiMessage readRequest(ByteBuf in, short version, int maxElements) {
+        int start = in.readerIndex();
+        ElementLimit limit = ElementLimit.of(in, maxElements);
+        try {
+            return requestReader.read(in, version, limit);
+        } catch (MalformedMessageException e) {
+            if (!limit.isExceeded()) {
+                throw e;
+            }
+            in.readerIndex(start);
+            return null;
+        }
     }
 }

@@ -34,14 +34,14 @@ final class CodecGenerator {
 
     private void read() {
         if (top) {
+            boolean limited = definition.kind() == Definition.Kind.REQUEST;
             java.line("public static %s read(ByteBuf in, short version) {", struct.name());
+            java.line("return read(in, version, ElementLimit.%s);", limited ? "forRequest(in)" : "NONE");
+            java.line("}").line("");
+        }
+        java.line("static %s read(ByteBuf in, short version, ElementLimit limit) {", struct.name());
+        if (top) {
             java.line("Decode.checkVersion(\"%s\", version, LOWEST_VERSION, HIGHEST_VERSION);", struct.name());
-            if (!struct.fields().stream().allMatch(field -> field.type() instanceof Scalar)) {
-                boolean limited = definition.kind() == Definition.Kind.REQUEST;
-                java.line("ElementLimit limit = ElementLimit.%s;", limited ? "forRequest(in)" : "NONE");
-            }
-        } else {
-            java.line("static %s read(ByteBuf in, short version, ElementLimit limit) {", struct.name());
         }
         java.line("Builder builder = builder();");
         for (Field field : struct.untaggedFields()) {

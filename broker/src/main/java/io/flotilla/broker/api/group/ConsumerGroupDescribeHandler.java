@@ -51,7 +51,8 @@ public final class ConsumerGroupDescribeHandler
             return CompletableFuture.failedFuture(ConsumerGroupHeartbeatHandler.disabled(metadata));
         }
         Repeats.check(request.groupIds());
-        return PartitionCalls.gather(
+        return PartitionCalls.gatherInSlices(
+                        context.loop(),
                         request.groupIds(),
                         id -> describe(id, context.permissions(), request.includeAuthorizedOperations()))
                 .thenApply(groups -> new ConsumerGroupDescribeResponse(0, groups));

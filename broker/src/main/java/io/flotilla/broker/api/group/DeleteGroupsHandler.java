@@ -30,7 +30,8 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
 
     @Override
     public CompletableFuture<DeleteGroupsResponse> handle(RequestContext context, DeleteGroupsRequest request) {
-        return PartitionCalls.gather(
+        return PartitionCalls.gatherInSlices(
+                        context.loop(),
                         request.groupsNames().stream().distinct().toList(),
                         id -> GroupCalls.part(
                                 coordinators.submit(id, machine -> machine.delete(id)),

@@ -34,7 +34,8 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
     @Override
     public CompletableFuture<DescribeGroupsResponse> handle(RequestContext context, DescribeGroupsRequest request) {
         Repeats.check(request.groups());
-        return PartitionCalls.gather(
+        return PartitionCalls.gatherInSlices(
+                        context.loop(),
                         request.groups(),
                         id -> GroupCalls.part(
                                 coordinators.read(id, machine -> machine.describe(id)),

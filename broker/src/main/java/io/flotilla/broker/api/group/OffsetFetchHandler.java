@@ -64,7 +64,8 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         MetadataImage image = metadata.image();
         List<OffsetFetchRequest.Group> asked = groups(context, request);
         checkRepeats(asked, byId);
-        return PartitionCalls.gather(
+        return PartitionCalls.gatherInSlices(
+                        context.loop(),
                         asked,
                         group -> fetchAllowed(context.permissions(), group, image, byId, request.requireStable()))
                 .thenApply(groups -> response(context, request, groups));

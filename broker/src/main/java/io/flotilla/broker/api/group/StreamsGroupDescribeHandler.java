@@ -35,7 +35,8 @@ public final class StreamsGroupDescribeHandler
     public CompletableFuture<StreamsGroupDescribeResponse> handle(
             RequestContext context, StreamsGroupDescribeRequest request) {
         Repeats.check(request.groupIds());
-        return PartitionCalls.gather(request.groupIds(), id -> describe(context.permissions(), id, request))
+        return PartitionCalls.gatherInSlices(
+                        context.loop(), request.groupIds(), id -> describe(context.permissions(), id, request))
                 .thenApply(groups -> new StreamsGroupDescribeResponse(0, groups));
     }
 

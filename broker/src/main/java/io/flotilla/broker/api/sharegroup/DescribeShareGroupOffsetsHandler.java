@@ -74,7 +74,8 @@ public final class DescribeShareGroupOffsetsHandler
         Repeats.check(request.groups().stream()
                 .map(DescribeShareGroupOffsetsRequest.Group::groupId)
                 .toList());
-        return PartitionCalls.gather(request.groups(), group -> groups.ifEnabled(() -> offsets.list(group.groupId()))
+        return PartitionCalls.gatherInSlices(context.loop(), request.groups(), group -> groups.ifEnabled(
+                                () -> offsets.list(group.groupId()))
                         .thenCompose(positions -> describe(context, group, positions))
                         .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(group, error, message))))
                 .thenApply(described -> new DescribeShareGroupOffsetsResponse(0, described));

@@ -77,8 +77,9 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
         } else {
             Access.demand(context, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.v3AndBelowTransactionalId());
         }
-        return PartitionCalls.gather(transactions(context, request), transaction -> run(context, transaction)
-                        .thenApply(errors -> result(context, transaction, errors)))
+        return PartitionCalls.gatherInSlices(
+                        context.loop(), transactions(context, request), transaction -> run(context, transaction)
+                                .thenApply(errors -> result(context, transaction, errors)))
                 .thenApply(results -> response(context, results).build());
     }
 

@@ -40,7 +40,8 @@ public final class DescribeTransactionsHandler
     public CompletableFuture<DescribeTransactionsResponse> handle(
             RequestContext context, DescribeTransactionsRequest request) {
         Repeats.check(request.transactionalIds());
-        return PartitionCalls.gather(
+        return PartitionCalls.gatherInSlices(
+                        context.loop(),
                         request.transactionalIds(),
                         id -> coordinators.run(
                                 id,

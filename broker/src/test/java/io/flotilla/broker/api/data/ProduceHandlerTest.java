@@ -171,7 +171,8 @@ class ProduceHandlerTest {
     private TestConnection connect(int broker) {
         Metrics metrics = new Metrics();
         HandlerTable table = new HandlerTable(List.of(handler(broker)), Optional::empty, cluster.loop, metrics);
-        Dispatcher dispatcher = new Dispatcher(table, RequestLimits.of(1 << 20), null, cluster.loop, metrics);
+        Dispatcher dispatcher =
+                new Dispatcher(table, RequestLimits.of(1 << 20), null, cluster.loop, cluster.loop, metrics);
         return new TestConnection(cluster.loop, dispatcher.client("PLAINTEXT"));
     }
 

@@ -1,0 +1,113 @@
+package io.flotilla.broker.request;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.MalformedMessageException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes, handles and encodes requests with long lists on a loop of their own. A connection's loop also serves partitions, which would
+ * miss their heartbeats and lose their leadership during such a request. Thread-safe.
+ */
+@NullMarked
+final class LargeRequests {
+    /** A request is large if its lists have more elements in all. An element costs a few microseconds. */
+    static final int MAX_SMALL_ELEMENTS = 10_000;
+
+    private final Dispatcher dispatcher;
+    private final EventLoop loop;
+
+    /** Lets the steps of started requests go first, so that waiting ones stay frames and take no heap. */
+    private final Executor starts;
+
+    private final Clock clock;
+
+    LargeRequests(Dispatcher dispatcher, EventLoop loop, Clock clock) {
+        this.dispatcher = dispatcher;
+        this.loop = loop;
+        this.starts = new LongTasks().on(loop);
+        this.clock = clock;
+    }
+
+    /** Decodes a request, or returns null and consumes nothing if it is large. */
+    static @Nullable ApiMessage readIfSmall(Route route, ByteBuf body, short version, boolean fromPeer) {
+        if (!fromPeer) {
+            return route.api().readRequest(body, version, MAX_SMALL_ELEMENTS);
+        }
+        // A forwarded request is still encoded, so only its size bounds its elements.
+        boolean large = route.api() == ApiKey.FORWARD && body.readableBytes() > MAX_SMALL_ELEMENTS;
+        return large ? null : route.read(body, version);
+    }
+
+    /** The loop for the context of a large request. */
+    EventLoop loop() {
+        return loop;
+    }
+
+    /**
+     * Answers a request like {@link Dispatcher#answer}. A malformed one closes the connection.
+     *
+     * @param body valid until the future completes
+     * @param worked gets the nanoseconds that decoding and the handler's first step took, on any thread
+     */
+    CompletableFuture<Reply> answer(Route route, RequestContext context, ByteBuf body, LongConsumer worked) {
+        return CompletableFuture.supplyAsync(() -> timed(() -> start(route, context, body), worked), starts)
+                .thenCompose(Function.identity())
+                .thenApplyAsync(reply -> decoded(route, context.apiVersion(), reply), loop);
+    }
+
+    /** Replaces a response by its frame. */
+    CompletableFuture<Reply> encode(Exchange exchange, Reply reply, ByteBufAllocator allocator, LongConsumer worked) {
+        return CompletableFuture.supplyAsync(() -> timed(() -> exchange.framed(reply, allocator), worked), loop);
+    }
+
+    private CompletableFuture<Reply> start(Route route, RequestContext context, ByteBuf body) {
+        short version = context.apiVersion();
+        try {
+            ApiMessage request = route.api().readRequest(body.duplicate(), version, route.maxElements());
+            if (request != null) {
+                return dispatcher.answer(route, context, request, body);
+            }
+            return CompletableFuture.completedFuture(
+                    Reply.of(route.answerFailure(context, route.read(body, version), tooManyElements(route))));
+        } catch (MalformedMessageException e) {
+            return CompletableFuture.completedFuture(new Reply.Close("it sent a malformed request: " + e.getMessage()));
+        }
+    }
+
+    private static ApiException tooManyElements(Route route) {
+        // Short, because the response repeats it for each element.
+        return new ApiException(
+                ErrorCode.POLICY_VIOLATION, "Over " + route.maxElements() + " list elements; split the request");
+    }
+
+    /** Otherwise the connection's loop would decode a forwarded response, for its throttle time and error codes. */
+    private static Reply decoded(Route route, short version, Reply reply) {
+        if (!(reply instanceof Reply.Encoded encoded)) {
+            return reply;
+        }
+        try {
+            return new Reply.Message(route.api().readResponse(encoded.body(), version));
+        } finally {
+            encoded.body().release();
+        }
+    }
+
+    private <T> T timed(Supplier<T> work, LongConsumer worked) {
+        long startNanos = clock.nanoTime();
+        T result = work.get();
+        worked.accept(clock.nanoTime() - startNanos);
+        return result;
+    }
+}

@@ -1,0 +1,129 @@
+package io.flotilla.broker.request;
+
+import static java.util.Collections.nCopies;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.FrameEncoder;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ProduceResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The loop of the connections, which also serves partitions, must do no work for the elements of a large request. */
+class LargeRequestsTest extends DispatcherFixture {
+    private static final int FETCH = 12;
+    private static final int PRODUCE = 9;
+    private static final int LARGE = LargeRequests.MAX_SMALL_ELEMENTS + 1;
+
+    /** The topic counts as one element. */
+    static FetchRequest fetchOf(int elements) {
+        var partitions = nCopies(elements - 1, FetchRequest.Partition.builder().build());
+        return FetchRequest.builder()
+                .topics(List.of(
+                        FetchRequest.Topic.builder().partitions(partitions).build()))
+                .build();
+    }
+
+    static ProduceRequest produceOf(int topics) {
+        return ProduceRequest.builder()
+                .acks((short) 1)
+                .topicData(nCopies(topics, ProduceRequest.Topic.builder().build()))
+                .build();
+    }
+
+    @Test
+    void aRequestAtTheLimitStaysOnItsConnectionsLoop() {
+        client.request(fetchOf(LARGE - 1), FETCH, 1);
+
+        assertThat(fetches.asked(0).context().loop()).isSameAs(loop);
+        fetches.answer(0, FetchResponse.builder().build());
+        loop.run();
+        assertThat(client.responses()).isOne();
+    }
+
+    @Test
+    void otherClientsAreServedWhileALargeRequestWaitsForItsLoop() {
+        TestConnection other = connect();
+        other.request(fetchOf(LARGE), FETCH, 1);
+        client.request(heartbeat("g"), VERSION, 1);
+        heartbeats.answer(0, answer(ErrorCode.NONE));
+        loop.run();
+
+        assertThat(heartbeatResponse(1)).isEqualTo(ErrorCode.NONE);
+        assertThat(fetches.asked).isEmpty();
+
+        largeRequestLoop.run();
+        assertThat(fetches.asked(0).request()).isEqualTo(fetchOf(LARGE));
+        assertThat(fetches.asked(0).context().loop()).isSameAs(largeRequestLoop);
+
+        FetchResponse response = FetchResponse.builder().sessionId(7).build();
+        fetches.answer(0, response);
+        largeRequestLoop.run();
+        loop.run();
+        assertThat(other.responses())
+                .as("responses before the other loop has encoded")
+                .isZero();
+
+        runBothLoops();
+        assertThat(other.response(ApiKey.FETCH, FETCH, 1)).isEqualTo(response);
+        assertThat(dispatcher.budget().used()).isZero();
+    }
+
+    @Test
+    void aLargeProduceKeepsItsPlaceAmongOthers() {
+        client.request(produceOf(1), PRODUCE, 1);
+        client.request(produceOf(LARGE), PRODUCE, 2);
+        client.request(produceOf(2), PRODUCE, 3);
+
+        List<Integer> sizes = List.of(1, LARGE, 2);
+        for (int i = 0; i < sizes.size(); i++) {
+            runBothLoops();
+            assertThat(produces.asked).hasSize(i + 1);
+            assertThat(produces.asked(i).request().topicData()).hasSize(sizes.get(i));
+            produces.answer(i, ProduceResponse.builder().build());
+            runBothLoops();
+            assertThat(client.response(ApiKey.PRODUCE, PRODUCE, i + 1)).isNotNull();
+        }
+        assertThat(dispatcher.budget().used()).isZero();
+    }
+
+    @Test
+    void aMalformedLargeRequestClosesItsConnection() {
+        ByteBuf frame = FrameEncoder.request(PooledByteBufAllocator.DEFAULT, fetchOf(LARGE), (short) FETCH, 1, "c");
+        client.bytes(frame.writerIndex(frame.writerIndex() - 1));
+        runBothLoops();
+
+        assertThat(client.isClosed()).isTrue();
+        assertThat(fetches.asked).isEmpty();
+        assertThat(dispatcher.budget().used()).isZero();
+    }
+
+    @Test
+    void aHandlerThatStartsAfterTheConnectionHasClosedLearnsOfThat() {
+        client.request(fetchOf(LARGE), FETCH, 1);
+        client.drop();
+        loop.run();
+        fetches.disconnected.clear();
+
+        runBothLoops();
+        fetches.answer(0, FetchResponse.builder().build());
+        runBothLoops();
+
+        assertThat(fetches.disconnected)
+                .containsExactly(fetches.asked(0).context().connectionId());
+        assertThat(dispatcher.budget().used()).isZero();
+    }
+
+    private void runBothLoops() {
+        for (int hop = 0; hop < 5; hop++) {
+            loop.run();
+            largeRequestLoop.run();
+        }
+    }
+}
