@@ -112,11 +112,7 @@ final class PartitionPlanner {
             throw new Refusal(
                     ErrorCode.POLICY_VIOLATION, "A topic can have at most %d partitions".formatted(MAX_PARTITIONS));
         }
-        if (partitions > MAX_PARTITIONS - planned) {
-            throw new Refusal(
-                    ErrorCode.POLICY_VIOLATION,
-                    "One request can make at most %d partitions; ask again for the rest".formatted(MAX_PARTITIONS));
-        }
+        checkRequestLimit(partitions);
         if (partitions > maxInCluster - state.partitionCount - planned) {
             throw new Refusal(
                     ErrorCode.POLICY_VIOLATION,
@@ -126,6 +122,15 @@ final class PartitionPlanner {
                                     partitions,
                                     BrokerProperties.MAX_PARTITIONS.name(),
                                     maxInCluster));
+        }
+    }
+
+    /** Refuses more partitions than this request may still make. */
+    void checkRequestLimit(int partitions) {
+        if (partitions > MAX_PARTITIONS - planned) {
+            throw new Refusal(
+                    ErrorCode.POLICY_VIOLATION,
+                    "One request can make at most " + MAX_PARTITIONS + " partitions; ask again for the rest");
         }
     }
 

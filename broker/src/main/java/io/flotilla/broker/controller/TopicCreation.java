@@ -106,6 +106,8 @@ final class TopicCreation {
             CreateTopicsRequest.Topic topic, Supplier<UUID> ids, boolean validateOnly, MutationQuota quota) {
         try {
             checkName(topic.name());
+            // Before the settings, whose checks would take seconds for the rest of a very long request.
+            planner.checkRequestLimit(1);
             SortedMap<String, String> configs = configs(topic);
             NewSettings settings =
                     new NewSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), Map.of(), configs);

@@ -137,9 +137,12 @@ public final class Dispatcher {
         CompletableFuture<Reply> reply = route.onController(request)
                 ? forwarder.forward(route, context, request, body)
                 : route.handle(context, request).thenApply(Reply::of);
-        return reply.exceptionally(thrown -> {
-            ApiMessage response = route.answerFailure(context, request, thrown);
-            return response == null ? new Reply.Close(Route.cause(thrown).getMessage()) : new Reply.Message(response);
-        });
+        return reply.exceptionally(thrown -> failure(route, context, request, thrown));
+    }
+
+    /** Closes the connection if the request has no response that could carry the error. */
+    static Reply failure(Route route, RequestContext context, ApiMessage request, Throwable thrown) {
+        ApiMessage response = route.answerFailure(context, request, thrown);
+        return response == null ? new Reply.Close(Route.cause(thrown).getMessage()) : new Reply.Message(response);
     }
 }

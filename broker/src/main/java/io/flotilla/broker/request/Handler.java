@@ -43,14 +43,6 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
         return false;
     }
 
-    /**
-     * The most list elements that a client's request may have, from 10,000 to a million; a larger one gets POLICY_VIOLATION. Lower
-     * it if the request becomes one command to a state machine, which runs on a loop that serves partitions.
-     */
-    default int maxElements() {
-        return onController() ? 100_000 : 1_000_000;
-    }
-
     /** Whether a request concerns only this broker, which then answers it although the API is {@link #onController()}. */
     default boolean isLocal(Q request) {
         return false;

@@ -8,9 +8,10 @@ import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +25,21 @@ import org.jspecify.annotations.Nullable;
 final class LargeRequests {
     /** A request is large if its lists have more elements in all. An element costs a few microseconds. */
     static final int MAX_SMALL_ELEMENTS = 10_000;
+
+    /** The limit for a request whose elements a partition's loop must process in one step. */
+    static final int MAX_WRITE_ELEMENTS = 100_000;
+
+    /** The APIs with that limit, besides those that the metadata leader answers. */
+    private static final Set<ApiKey> WRITES = EnumSet.of(
+            ApiKey.PRODUCE,
+            ApiKey.WRITE_TXN_MARKERS,
+            ApiKey.OFFSET_COMMIT,
+            ApiKey.TXN_OFFSET_COMMIT,
+            ApiKey.ALTER_SHARE_GROUP_OFFSETS,
+            ApiKey.JOIN_GROUP,
+            ApiKey.CONSUMER_GROUP_HEARTBEAT,
+            ApiKey.SHARE_GROUP_HEARTBEAT,
+            ApiKey.STREAMS_GROUP_HEARTBEAT);
 
     private final Dispatcher dispatcher;
     private final EventLoop loop;
@@ -62,8 +78,8 @@ final class LargeRequests {
      * @param worked gets the nanoseconds that decoding and the handler's first step took, on any thread
      */
     CompletableFuture<Reply> answer(Route route, RequestContext context, ByteBuf body, LongConsumer worked) {
-        return CompletableFuture.supplyAsync(() -> timed(() -> start(route, context, body), worked), starts)
-                .thenCompose(Function.identity())
+        return CompletableFuture.completedFuture(body)
+                .thenComposeAsync(unread -> timed(() -> start(route, context, unread), worked), starts)
                 .thenApplyAsync(reply -> decoded(route, context.apiVersion(), reply), loop);
     }
 
@@ -75,21 +91,23 @@ final class LargeRequests {
     private CompletableFuture<Reply> start(Route route, RequestContext context, ByteBuf body) {
         short version = context.apiVersion();
         try {
-            ApiMessage request = route.api().readRequest(body.duplicate(), version, route.maxElements());
-            if (request != null) {
-                return dispatcher.answer(route, context, request, body);
-            }
-            return CompletableFuture.completedFuture(
-                    Reply.of(route.answerFailure(context, route.read(body, version), tooManyElements(route))));
+            ApiMessage request = route.onController() || WRITES.contains(route.api())
+                    ? route.api().readRequest(body.duplicate(), version, MAX_WRITE_ELEMENTS)
+                    : route.read(body.duplicate(), version);
+            return request == null
+                    ? CompletableFuture.completedFuture(refuse(route, context, route.read(body, version)))
+                    : dispatcher.answer(route, context, request, body);
         } catch (MalformedMessageException e) {
             return CompletableFuture.completedFuture(new Reply.Close("it sent a malformed request: " + e.getMessage()));
         }
     }
 
-    private static ApiException tooManyElements(Route route) {
-        // Short, because the response repeats it for each element.
-        return new ApiException(
-                ErrorCode.POLICY_VIOLATION, "Over " + route.maxElements() + " list elements; split the request");
+    private static Reply refuse(Route route, RequestContext context, ApiMessage request) {
+        // Kafka's controller uses the first code for too large a change. The text is short because each element repeats
+        // it.
+        ErrorCode error = route.onController() ? ErrorCode.POLICY_VIOLATION : ErrorCode.INVALID_REQUEST;
+        String message = "Over " + MAX_WRITE_ELEMENTS + " list elements; split the request";
+        return Dispatcher.failure(route, context, request, new ApiException(error, message));
     }
 
     /** Otherwise the connection's loop would decode a forwarded response, for its throttle time and error codes. */

@@ -54,10 +54,6 @@ public final class Route {
         return api.requestHasRecords() || onController();
     }
 
-    int maxElements() {
-        return handler.maxElements();
-    }
-
     /** Whether a client may ask it. */
     boolean forClients() {
         return !api.isPrivate() || handler.forCommands();

@@ -85,11 +85,6 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
     }
 
     @Override
-    public int maxElements() {
-        return handler.maxElements();
-    }
-
-    @Override
     public List<Change> changes(Q request, R response) {
         return handler.changes(request, response);
     }

@@ -94,6 +94,26 @@ class LargeRequestsTest extends DispatcherFixture {
     }
 
     @Test
+    void aWriteOverItsLimitNeverReachesItsHandler() {
+        client.request(produceOf(LargeRequests.MAX_WRITE_ELEMENTS + 1), PRODUCE, 1);
+        runBothLoops();
+
+        assertThat(produces.asked).isEmpty();
+        assertThat(client.isClosed()).as("closed for lack of an error response").isTrue();
+    }
+
+    @Test
+    void aReadMayBeLargerThanAWrite() {
+        client.request(fetchOf(LargeRequests.MAX_WRITE_ELEMENTS + 1), FETCH, 1);
+        runBothLoops();
+
+        assertThat(fetches.asked).hasSize(1);
+        fetches.answer(0, FetchResponse.builder().build());
+        runBothLoops();
+        assertThat(client.responses()).isOne();
+    }
+
+    @Test
     void aMalformedLargeRequestClosesItsConnection() {
         ByteBuf frame = FrameEncoder.request(PooledByteBufAllocator.DEFAULT, fetchOf(LARGE), (short) FETCH, 1, "c");
         client.bytes(frame.writerIndex(frame.writerIndex() - 1));

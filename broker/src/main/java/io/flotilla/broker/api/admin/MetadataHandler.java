@@ -44,6 +44,9 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
     /** From this version on clients know LISTENER_NOT_FOUND. */
     private static final short LISTENER_ERRORS = 6;
 
+    /** The metadata leader creates no more for one request. The others stay unknown until the client asks again. */
+    private static final int MAX_CREATED_TOPICS = 10_000;
+
     private final ClusterView cluster;
     private final TopicCreator creator;
     private final boolean autoCreate;
@@ -142,6 +145,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
                 .filter(name -> image.topic(name) == null && TopicNames.problem(name) == null)
                 .filter(name -> permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, name))
                 .distinct()
+                .limit(MAX_CREATED_TOPICS)
                 .toList();
     }
 

@@ -19,6 +19,7 @@ import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MetadataHandlerTest {
@@ -233,6 +234,20 @@ class MetadataHandlerTest {
                 assertThat(only(ask(version, byId(topic.id()))).name()).isEqualTo("t");
             }
         }
+    }
+
+    @Test
+    void theMetadataLeaderIsAskedForNoMoreTopicsThanItCreatesAtOnce() {
+        List<MetadataRequest.Topic> topics = IntStream.rangeClosed(0, 10_000)
+                .mapToObj(i -> new MetadataRequest.Topic(Message.ZERO_UUID, "t" + i))
+                .toList();
+
+        MetadataResponse response =
+                ask(NEWEST, MetadataRequest.builder().topics(topics).build());
+
+        assertThat(cluster.image().topic("t9999")).isNotNull();
+        assertThat(ErrorCode.of(response.topics().get(10_000).errorCode()))
+                .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     private MetadataHandler handler(ControllerChannel channel, boolean autoCreate) {
