@@ -49,6 +49,9 @@ final class LargeRequests {
 
     private final Clock clock;
 
+    /** Requests over the write limit run one at a time, because a few of them would fill the heap. Belongs to {@link #loop}. */
+    private CompletableFuture<Boolean> lastOverWriteLimit = CompletableFuture.completedFuture(true);
+
     LargeRequests(Dispatcher dispatcher, EventLoop loop, Clock clock) {
         this.dispatcher = dispatcher;
         this.loop = loop;
@@ -79,7 +82,8 @@ final class LargeRequests {
      */
     CompletableFuture<Reply> answer(Route route, RequestContext context, ByteBuf body, LongConsumer worked) {
         return CompletableFuture.completedFuture(body)
-                .thenComposeAsync(unread -> timed(() -> start(route, context, unread), worked), starts)
+                .thenComposeAsync(unread -> timed(() -> start(route, context, unread, worked), worked), starts)
+                .exceptionallyCompose(LargeRequests::closeIfMalformed)
                 .thenApplyAsync(reply -> decoded(route, context.apiVersion(), reply), loop);
     }
 
@@ -88,18 +92,28 @@ final class LargeRequests {
         return CompletableFuture.supplyAsync(() -> timed(() -> exchange.framed(reply, allocator), worked), loop);
     }
 
-    private CompletableFuture<Reply> start(Route route, RequestContext context, ByteBuf body) {
-        short version = context.apiVersion();
-        try {
-            ApiMessage request = route.onController() || WRITES.contains(route.api())
-                    ? route.api().readRequest(body.duplicate(), version, MAX_WRITE_ELEMENTS)
-                    : route.read(body.duplicate(), version);
-            return request == null
-                    ? CompletableFuture.completedFuture(refuse(route, context, route.read(body, version)))
-                    : dispatcher.answer(route, context, request, body);
-        } catch (MalformedMessageException e) {
-            return CompletableFuture.completedFuture(new Reply.Close("it sent a malformed request: " + e.getMessage()));
+    private CompletableFuture<Reply> start(Route route, RequestContext context, ByteBuf body, LongConsumer worked) {
+        ApiMessage request = route.api().readRequest(body.duplicate(), context.apiVersion(), MAX_WRITE_ELEMENTS);
+        if (request != null) {
+            return dispatcher.answer(route, context, request, body);
         }
+        CompletableFuture<Reply> reply = lastOverWriteLimit.thenComposeAsync(
+                turn -> timed(() -> startOverWriteLimit(route, context, body), worked), starts);
+        lastOverWriteLimit = reply.handle((answered, failure) -> true);
+        return reply;
+    }
+
+    private CompletableFuture<Reply> startOverWriteLimit(Route route, RequestContext context, ByteBuf body) {
+        ApiMessage request = route.read(body.duplicate(), context.apiVersion());
+        return route.onController() || WRITES.contains(route.api())
+                ? CompletableFuture.completedFuture(refuse(route, context, request))
+                : dispatcher.answer(route, context, request, body);
+    }
+
+    private static CompletableFuture<Reply> closeIfMalformed(Throwable failure) {
+        return Route.cause(failure) instanceof MalformedMessageException e
+                ? CompletableFuture.completedFuture(new Reply.Close("it sent a malformed request: " + e.getMessage()))
+                : CompletableFuture.failedFuture(failure);
     }
 
     private static Reply refuse(Route route, RequestContext context, ApiMessage request) {

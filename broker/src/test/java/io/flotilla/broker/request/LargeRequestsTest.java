@@ -114,6 +114,26 @@ class LargeRequestsTest extends DispatcherFixture {
     }
 
     @Test
+    void theLargestRequestsTakeTurnsAndDelayNoSmallerOne() {
+        FetchRequest largest = fetchOf(LargeRequests.MAX_WRITE_ELEMENTS + 1);
+        client.request(largest, FETCH, 1);
+        connect().request(largest, FETCH, 1);
+        runBothLoops();
+        assertThat(fetches.asked).hasSize(1);
+
+        connect().request(fetchOf(LARGE), FETCH, 1);
+        runBothLoops();
+        assertThat(fetches.asked).hasSize(2);
+
+        fetches.answer(0, FetchResponse.builder().build());
+        runBothLoops();
+        assertThat(fetches.asked).hasSize(3);
+        fetches.asked.forEach(
+                asked -> asked.answer().complete(FetchResponse.builder().build()));
+        runBothLoops();
+    }
+
+    @Test
     void aMalformedLargeRequestClosesItsConnection() {
         ByteBuf frame = FrameEncoder.request(PooledByteBufAllocator.DEFAULT, fetchOf(LARGE), (short) FETCH, 1, "c");
         client.bytes(frame.writerIndex(frame.writerIndex() - 1));
