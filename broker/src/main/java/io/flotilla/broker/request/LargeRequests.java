@@ -41,6 +41,9 @@ final class LargeRequests {
             ApiKey.SHARE_GROUP_HEARTBEAT,
             ApiKey.STREAMS_GROUP_HEARTBEAT);
 
+    /** Like writes, these may wait for long, so they take no turn while they are within the write limit. */
+    private static final Set<ApiKey> WAITING_READS = EnumSet.of(ApiKey.FETCH, ApiKey.SHARE_FETCH, ApiKey.FORWARD);
+
     private final Dispatcher dispatcher;
     private final EventLoop loop;
 
@@ -49,8 +52,8 @@ final class LargeRequests {
 
     private final Clock clock;
 
-    /** Requests over the write limit run one at a time, because a few of them would fill the heap. Belongs to {@link #loop}. */
-    private CompletableFuture<Boolean> lastOverWriteLimit = CompletableFuture.completedFuture(true);
+    /** Other requests run one at a time, because together they would fill the heap. Belongs to {@link #loop}. */
+    private CompletableFuture<Boolean> lastTurn = CompletableFuture.completedFuture(true);
 
     LargeRequests(Dispatcher dispatcher, EventLoop loop, Clock clock) {
         this.dispatcher = dispatcher;
@@ -93,21 +96,27 @@ final class LargeRequests {
     }
 
     private CompletableFuture<Reply> start(Route route, RequestContext context, ByteBuf body, LongConsumer worked) {
-        ApiMessage request = route.api().readRequest(body.duplicate(), context.apiVersion(), MAX_WRITE_ELEMENTS);
+        ApiMessage request = isWrite(route) || WAITING_READS.contains(route.api())
+                ? route.api().readRequest(body.duplicate(), context.apiVersion(), MAX_WRITE_ELEMENTS)
+                : null;
         if (request != null) {
             return dispatcher.answer(route, context, request, body);
         }
-        CompletableFuture<Reply> reply = lastOverWriteLimit.thenComposeAsync(
-                turn -> timed(() -> startOverWriteLimit(route, context, body), worked), starts);
-        lastOverWriteLimit = reply.handle((answered, failure) -> true);
+        CompletableFuture<Reply> reply =
+                lastTurn.thenComposeAsync(turn -> timed(() -> startInTurn(route, context, body), worked), starts);
+        lastTurn = reply.handle((answered, failure) -> true);
         return reply;
     }
 
-    private CompletableFuture<Reply> startOverWriteLimit(Route route, RequestContext context, ByteBuf body) {
+    private CompletableFuture<Reply> startInTurn(Route route, RequestContext context, ByteBuf body) {
         ApiMessage request = route.read(body.duplicate(), context.apiVersion());
-        return route.onController() || WRITES.contains(route.api())
+        return isWrite(route)
                 ? CompletableFuture.completedFuture(refuse(route, context, request))
                 : dispatcher.answer(route, context, request, body);
+    }
+
+    private static boolean isWrite(Route route) {
+        return route.onController() || WRITES.contains(route.api());
     }
 
     private static CompletableFuture<Reply> closeIfMalformed(Throwable failure) {
