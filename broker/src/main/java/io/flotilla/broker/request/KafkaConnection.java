@@ -17,7 +17,6 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -270,13 +269,16 @@ final class KafkaConnection implements ConnectionHandler {
     }
 
     private void answerLarge(Exchange exchange, RequestContext context, ByteBuf body) {
-        LargeRequests large = dispatcher.largeRequests();
-        LongConsumer worked = nanos -> onLoop(() -> throttle.addWork(nanos));
-        large.answer(exchange.route(), context, body, worked)
-                .thenComposeAsync(
-                        reply -> large.encode(
-                                exchange, throttle.answered(exchange, reply), connection.allocator(), worked),
-                        connection.loop())
+        var request = new LargeRequests.Request(
+                connection,
+                exchange,
+                context,
+                body,
+                reply -> throttle.answered(exchange, reply),
+                nanos -> onLoop(() -> throttle.addWork(nanos)));
+        dispatcher
+                .largeRequests()
+                .answer(request)
                 .whenComplete((reply, failure) -> onLoop(() -> {
                     if (closed) {
                         // The handler may have started after the first call, and opened a session.

@@ -1,19 +1,22 @@
 package io.flotilla.broker.request;
 
+import static java.util.Objects.requireNonNull;
+
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,20 +32,28 @@ final class LargeRequests {
     /** The limit for a request whose elements a partition's loop must process in one step. */
     static final int MAX_WRITE_ELEMENTS = 100_000;
 
-    /** The APIs with that limit, besides those that the metadata leader answers. */
-    private static final Set<ApiKey> WRITES = EnumSet.of(
-            ApiKey.PRODUCE,
-            ApiKey.WRITE_TXN_MARKERS,
-            ApiKey.OFFSET_COMMIT,
-            ApiKey.TXN_OFFSET_COMMIT,
-            ApiKey.ALTER_SHARE_GROUP_OFFSETS,
-            ApiKey.JOIN_GROUP,
-            ApiKey.CONSUMER_GROUP_HEARTBEAT,
-            ApiKey.SHARE_GROUP_HEARTBEAT,
-            ApiKey.STREAMS_GROUP_HEARTBEAT);
+    /**
+     * A request that is still encoded.
+     *
+     * @param body valid until the request is answered
+     * @param charge applies the quotas to the reply, on the connection's loop
+     * @param worked gets the nanoseconds that decoding, the handler's first step and encoding took, on any thread
+     */
+    record Request(
+            Connection connection,
+            Exchange exchange,
+            RequestContext context,
+            ByteBuf body,
+            UnaryOperator<Reply> charge,
+            LongConsumer worked) {
+        Route route() {
+            return exchange.route();
+        }
 
-    /** Like writes, these may wait for long, so they take no turn while they are within the write limit. */
-    private static final Set<ApiKey> WAITING_READS = EnumSet.of(ApiKey.FETCH, ApiKey.SHARE_FETCH, ApiKey.FORWARD);
+        short version() {
+            return exchange.version();
+        }
+    }
 
     private final Dispatcher dispatcher;
     private final EventLoop loop;
@@ -52,14 +63,17 @@ final class LargeRequests {
 
     private final Clock clock;
 
-    /** Other requests run one at a time, because together they would fill the heap. Belongs to {@link #loop}. */
-    private CompletableFuture<Boolean> lastTurn = CompletableFuture.completedFuture(true);
+    /** Has every kind. The turns belong to {@link #loop}. */
+    private final Map<LargeRequestKind, Turns> turns = new EnumMap<>(LargeRequestKind.class);
 
     LargeRequests(Dispatcher dispatcher, EventLoop loop, Clock clock) {
         this.dispatcher = dispatcher;
         this.loop = loop;
         this.starts = new LongTasks().on(loop);
         this.clock = clock;
+        for (LargeRequestKind kind : LargeRequestKind.values()) {
+            turns.put(kind, new Turns(kind.maxRunning(), starts));
+        }
     }
 
     /** Decodes a request, or returns null and consumes nothing if it is large. */
@@ -77,46 +91,50 @@ final class LargeRequests {
         return loop;
     }
 
-    /**
-     * Answers a request like {@link Dispatcher#answer}. A malformed one closes the connection.
-     *
-     * @param body valid until the future completes
-     * @param worked gets the nanoseconds that decoding and the handler's first step took, on any thread
-     */
-    CompletableFuture<Reply> answer(Route route, RequestContext context, ByteBuf body, LongConsumer worked) {
-        return CompletableFuture.completedFuture(body)
-                .thenComposeAsync(unread -> timed(() -> start(route, context, unread, worked), worked), starts)
-                .exceptionallyCompose(LargeRequests::closeIfMalformed)
-                .thenApplyAsync(reply -> decoded(route, context.apiVersion(), reply), loop);
+    /** Answers a request like {@link Dispatcher#answer}, but with the response's frame. A malformed one closes the connection. */
+    CompletableFuture<Reply> answer(Request request) {
+        LargeRequestKind kind = LargeRequestKind.of(request.route());
+        return inTurn(kind, request, () -> start(kind, request)).exceptionallyCompose(LargeRequests::closeIfMalformed);
     }
 
-    /** Replaces a response by its frame. */
-    CompletableFuture<Reply> encode(Exchange exchange, Reply reply, ByteBufAllocator allocator, LongConsumer worked) {
-        return CompletableFuture.supplyAsync(() -> timed(() -> exchange.framed(reply, allocator), worked), loop);
+    private CompletableFuture<Reply> inTurn(
+            LargeRequestKind kind, Request request, Supplier<CompletableFuture<Reply>> task) {
+        return CompletableFuture.completedFuture(requireNonNull(turns.get(kind)))
+                .thenComposeAsync(ofKind -> ofKind.run(() -> timed(request, task)), starts);
     }
 
-    private CompletableFuture<Reply> start(Route route, RequestContext context, ByteBuf body, LongConsumer worked) {
-        ApiMessage request = isWrite(route) || WAITING_READS.contains(route.api())
-                ? route.api().readRequest(body.duplicate(), context.apiVersion(), MAX_WRITE_ELEMENTS)
-                : null;
-        if (request != null) {
-            return dispatcher.answer(route, context, request, body);
+    private CompletableFuture<Reply> start(LargeRequestKind kind, Request request) {
+        if (kind == LargeRequestKind.READ) {
+            return startAnySize(kind, request);
         }
-        CompletableFuture<Reply> reply =
-                lastTurn.thenComposeAsync(turn -> timed(() -> startInTurn(route, context, body), worked), starts);
-        lastTurn = reply.handle((answered, failure) -> true);
-        return reply;
+        ApiMessage message =
+                request.route().api().readRequest(request.body().duplicate(), request.version(), MAX_WRITE_ELEMENTS);
+        // The heap has room for only one request over that limit, whatever its kind.
+        return message == null
+                ? inTurn(LargeRequestKind.READ, request, () -> startAnySize(kind, request))
+                : encoded(request, handle(request, message));
     }
 
-    private CompletableFuture<Reply> startInTurn(Route route, RequestContext context, ByteBuf body) {
-        ApiMessage request = route.read(body.duplicate(), context.apiVersion());
-        return isWrite(route)
-                ? CompletableFuture.completedFuture(refuse(route, context, request))
-                : dispatcher.answer(route, context, request, body);
+    private CompletableFuture<Reply> startAnySize(LargeRequestKind kind, Request request) {
+        ApiMessage message = request.route().read(request.body().duplicate(), request.version());
+        return encoded(
+                request,
+                kind.isWrite()
+                        ? CompletableFuture.completedFuture(refuse(request.route(), request.context(), message))
+                        : handle(request, message));
     }
 
-    private static boolean isWrite(Route route) {
-        return route.onController() || WRITES.contains(route.api());
+    private CompletableFuture<Reply> handle(Request request, ApiMessage message) {
+        return dispatcher.answer(request.route(), request.context(), message, request.body());
+    }
+
+    /** Part of the turn, because a response takes as much heap as its request until it is encoded. */
+    private CompletableFuture<Reply> encoded(Request request, CompletableFuture<Reply> answer) {
+        Connection connection = request.connection();
+        return answer.thenApplyAsync(reply -> decoded(request.route(), request.version(), reply), loop)
+                .thenApplyAsync(request.charge(), connection.loop())
+                .thenApplyAsync(
+                        reply -> timed(request, () -> request.exchange().framed(reply, connection.allocator())), loop);
     }
 
     private static CompletableFuture<Reply> closeIfMalformed(Throwable failure) {
@@ -126,8 +144,7 @@ final class LargeRequests {
     }
 
     private static Reply refuse(Route route, RequestContext context, ApiMessage request) {
-        // Kafka's controller uses the first code for too large a change. The text is short because each element repeats
-        // it.
+        // Kafka's controller uses the first code for too large a change. Each element repeats the short text.
         ErrorCode error = route.onController() ? ErrorCode.POLICY_VIOLATION : ErrorCode.INVALID_REQUEST;
         String message = "Over " + MAX_WRITE_ELEMENTS + " list elements; split the request";
         return Dispatcher.failure(route, context, request, new ApiException(error, message));
@@ -145,10 +162,10 @@ final class LargeRequests {
         }
     }
 
-    private <T> T timed(Supplier<T> work, LongConsumer worked) {
+    private <T> T timed(Request request, Supplier<T> work) {
         long startNanos = clock.nanoTime();
         T result = work.get();
-        worked.accept(clock.nanoTime() - startNanos);
+        request.worked().accept(clock.nanoTime() - startNanos);
         return result;
     }
 }

@@ -6,6 +6,8 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeGroupsRequest;
+import io.flotilla.wire.message.DescribeGroupsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.HeartbeatRequest;
@@ -39,11 +41,13 @@ public abstract class DispatcherFixture {
                     .build());
     public final TestHandler<ProduceRequest, ProduceResponse> produces =
             new TestHandler<>(ApiKey.PRODUCE, false, error -> null);
+    final TestHandler<DescribeGroupsRequest, DescribeGroupsResponse> describes =
+            new TestHandler<>(ApiKey.DESCRIBE_GROUPS, false, error -> null);
     String clusterId;
     final Metrics metrics = new Metrics();
     public final Dispatcher dispatcher = new Dispatcher(
             new HandlerTable(
-                    List.of(heartbeats, fetches, produces, new SaslHandshakeHandler()),
+                    List.of(heartbeats, fetches, produces, describes, new SaslHandshakeHandler()),
                     Gatekeeper.OFF,
                     new BrokerIdentity(1, () -> this.clusterId),
                     Optional::empty,

@@ -97,6 +97,7 @@ class DispatcherTest extends DispatcherFixture {
                         ApiKey.PRODUCE.number(),
                         ApiKey.FETCH.number(),
                         ApiKey.HEARTBEAT.number(),
+                        ApiKey.DESCRIBE_GROUPS.number(),
                         ApiKey.SASL_HANDSHAKE.number(),
                         ApiKey.API_VERSIONS.number());
     }

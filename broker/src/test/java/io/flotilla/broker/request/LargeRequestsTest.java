@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
+import io.flotilla.wire.message.DescribeGroupsRequest;
+import io.flotilla.wire.message.DescribeGroupsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class LargeRequestsTest extends DispatcherFixture {
     private static final int FETCH = 12;
     private static final int PRODUCE = 9;
+    private static final int DESCRIBE_GROUPS = 5;
     private static final int LARGE = LargeRequests.MAX_SMALL_ELEMENTS + 1;
 
     /** The topic counts as one element. */
@@ -131,6 +134,54 @@ class LargeRequestsTest extends DispatcherFixture {
         fetches.asked.forEach(
                 asked -> asked.answer().complete(FetchResponse.builder().build()));
         runBothLoops();
+    }
+
+    @Test
+    void largeFetchesTakeTurnsAndDelayNoOtherKind() {
+        int turns = LargeRequestKind.FETCH.maxRunning();
+        for (int i = 0; i < turns + 2; i++) {
+            connect().request(fetchOf(LARGE + i), FETCH, 1);
+        }
+        runBothLoops();
+        assertThat(fetches.asked.size()).isEqualTo(turns);
+
+        fetches.answer(1, FetchResponse.builder().build());
+        runBothLoops();
+        assertThat(fetches.asked.size()).isEqualTo(turns + 1);
+        assertThat(fetches.asked(turns).request()).isEqualTo(fetchOf(LARGE + turns));
+
+        client.request(
+                DescribeGroupsRequest.builder().groups(nCopies(LARGE, "g")).build(), DESCRIBE_GROUPS, 1);
+        runBothLoops();
+        describes.answer(0, DescribeGroupsResponse.builder().build());
+
+        fetches.fail(0, new ApiException(ErrorCode.INVALID_REQUEST, "a failure also ends a turn"));
+        runBothLoops();
+        assertThat(fetches.asked.size()).isEqualTo(turns + 2);
+        fetches.asked.forEach(
+                asked -> asked.answer().complete(FetchResponse.builder().build()));
+        runBothLoops();
+    }
+
+    @Test
+    void largeReadsRunOneAtATime() {
+        var request =
+                DescribeGroupsRequest.builder().groups(nCopies(LARGE, "g")).build();
+        for (int round = 0; round < 2; round++) {
+            connect().request(request, DESCRIBE_GROUPS, 1);
+            connect().request(request, DESCRIBE_GROUPS, 1);
+            for (int i = 2 * round; i < 2 * round + 2; i++) {
+                runBothLoops();
+                assertThat(describes.asked).hasSize(i + 1);
+                describes.answer(i, DescribeGroupsResponse.builder().build());
+                largeRequestLoop.run();
+                assertThat(describes.asked)
+                        .as("started before the response was encoded")
+                        .hasSize(i + 1);
+            }
+            runBothLoops();
+        }
+        assertThat(dispatcher.budget().used()).isZero();
     }
 
     @Test
