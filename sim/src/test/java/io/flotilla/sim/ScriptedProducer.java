@@ -195,20 +195,20 @@ final class ScriptedProducer {
 
     /** Aborts as an operator's tool does, so also while a request of this producer waits. */
     ErrorCode writeAbortMarker(int broker, String topic) {
+        return cluster.await(writeAbortMarkers(broker, topic, List.of(0))).get(0);
+    }
+
+    CompletableFuture<List<ErrorCode>> writeAbortMarkers(int broker, String topic, List<Integer> partitions) {
         WriteTxnMarkersRequest request = new WriteTxnMarkersRequest(List.of(new WriteTxnMarkersRequest.Marker(
-                id, epoch, false, List.of(new WriteTxnMarkersRequest.Topic(topic, List.of(0))), 1, (byte) 0)));
-        return cluster.await(cluster.callAsOperator(
+                id, epoch, false, List.of(new WriteTxnMarkersRequest.Topic(topic, partitions)), 1, (byte) 0)));
+        return cluster.callAsOperator(
                 broker,
                 request,
                 2,
                 WriteTxnMarkersResponse.class,
-                answer -> ErrorCode.of(answer.markers()
-                        .get(0)
-                        .topics()
-                        .get(0)
-                        .partitions()
-                        .get(0)
-                        .errorCode())));
+                answer -> answer.markers().get(0).topics().get(0).partitions().stream()
+                        .map(partition -> ErrorCode.of(partition.errorCode()))
+                        .toList());
     }
 
     DescribeTransactionsResponse.Transaction describe() {

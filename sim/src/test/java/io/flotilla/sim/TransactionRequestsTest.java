@@ -126,6 +126,24 @@ class TransactionRequestsTest {
     }
 
     @Test
+    void aClientsMarkersWaitInSlicesAndAreAnsweredInOrder() {
+        start(3, 2, 3);
+        cluster.network.block(SimBroker.host(2), SimBroker.host(3));
+        List<Integer> partitions =
+                IntStream.range(0, 2_500).mapToObj(i -> i % 2).toList();
+        CompletableFuture<List<ErrorCode>> errors = producer.writeAbortMarkers(2, TOPIC, partitions);
+        cluster.run(100);
+        assertThat(replica(2, TOPIC).logEndOffset()).isBetween(1L, 500L);
+
+        cluster.network.unblockAll();
+        assertThat(cluster.await(errors))
+                .isEqualTo(partitions.stream()
+                        .map(partition -> partition == 0 ? NONE : UNKNOWN_TOPIC_OR_PARTITION)
+                        .toList());
+        assertThat(replica(2, TOPIC).logEndOffset()).isEqualTo(1_250);
+    }
+
+    @Test
     void aFencedOffsetCommitDoesNotReloadTheGroupCoordinator() {
         start(3, 3);
         assertThat(cluster.await(producer.commitOffset(5, 10))).isEqualTo(NONE);

@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.txn.TxnPartition;
@@ -18,7 +19,6 @@ import io.flotilla.wire.record.TransactionMarker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -49,15 +49,18 @@ public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequ
             ErrorCode error = e.error().isRetriable() ? ErrorCode.NOT_LEADER_OR_FOLLOWER : e.error();
             return CompletableFuture.completedFuture(response(request, () -> error));
         }
-        List<CompletableFuture<ErrorCode>> writes = new ArrayList<>();
+        List<Supplier<CompletableFuture<ErrorCode>>> writes = new ArrayList<>();
         for (WriteTxnMarkersRequest.Marker marker : request.markers()) {
             for (WriteTxnMarkersRequest.Topic topic : marker.topics()) {
                 topic.partitionIndexes()
-                        .forEach(index -> writes.add(write(marker, new TxnPartition(topic.name(), index))));
+                        .forEach(index -> writes.add(() -> write(marker, new TxnPartition(topic.name(), index))));
             }
         }
-        return PartitionCalls.gather(writes, Function.identity())
-                .thenApply(errors -> response(request, errors.iterator()::next));
+        // Slices bound the heap of a client's request. A stalled partition would delay a coordinator's later slices.
+        CompletableFuture<List<ErrorCode>> written = context.principal().equals(Principal.BROKER)
+                ? PartitionCalls.gather(writes, Supplier::get)
+                : PartitionCalls.gatherInSlices(context.loop(), writes, Supplier::get);
+        return written.thenApply(errors -> response(request, errors.iterator()::next));
     }
 
     @Override
