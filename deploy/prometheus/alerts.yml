@@ -117,6 +117,16 @@ groups:
           summary: A transaction has been open for more than 20 minutes
           description: "It blocks read_committed consumers. flotilla partition explain names its producer."
 
+      - alert: FlotillaCoordinatorHeapFull
+        expr: >-
+          flotilla_group_coordinator_heap_bytes / flotilla_group_coordinator_heap_limit_bytes > 0.8
+          or flotilla_transaction_coordinator_heap_bytes / flotilla_transaction_coordinator_heap_limit_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A broker will soon refuse new groups or transactional ids
+          description: "Delete unused groups, let offsets and transactional ids expire sooner, or add heap."
+
       - alert: FlotillaObjectStoreUnreachable
         expr: flotilla_remote_store_reachable == 0 and increase(flotilla_remote_write_errors_total[5m]) > 0
         for: 5m

@@ -13,6 +13,7 @@ import io.flotilla.broker.api.group.OffsetDeleteHandler;
 import io.flotilla.broker.api.group.OffsetFetchHandler;
 import io.flotilla.broker.api.group.SyncGroupHandler;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.core.BrokerParts;
@@ -23,6 +24,7 @@ import io.flotilla.broker.group.GroupType;
 import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
@@ -33,6 +35,7 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -46,14 +49,33 @@ public final class GroupComponent implements Component {
     private final BrokerParts parts;
     private final InternalTopics internalTopics;
     private final List<Function<GroupContext, GroupType>> types;
+    private final HeapBudget heap;
     private final GroupCoordinators groups;
 
     public GroupComponent(BrokerParts parts) {
         this.parts = parts;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.types = groupTypes();
+        this.heap = new HeapBudget(
+                Objects.requireNonNullElse(
+                        parts.config().get(GroupProperties.MAX_HEAP_BYTES), HeapBudget.shareOfHeap(4)),
+                "Groups and their offsets",
+                "New groups must wait. Delete unused groups, or raise the heap or "
+                        + GroupProperties.MAX_HEAP_BYTES.name() + ".",
+                parts.environment().clock());
+        parts.metrics()
+                .gauge(
+                        "flotilla_group_coordinator_heap_bytes",
+                        "Estimated heap of the groups that this broker coordinates")
+                .follow(heap::usedBytes);
+        parts.metrics()
+                .gauge(
+                        "flotilla_group_coordinator_heap_limit_bytes",
+                        "The heap at which this broker refuses new groups")
+                .follow(heap::limitBytes);
         this.groups = new GroupCoordinators(
                 GroupSettings.of(parts.config()),
+                heap,
                 new GroupPlugins(
                         parts.metadata()::image, parts.environment().scheduler().blocking(), types),
                 parts.environment().clock(),
@@ -79,6 +101,11 @@ public final class GroupComponent implements Component {
     /** Adds a type that another component brings. Call it before the broker starts. */
     void addType(Function<GroupContext, GroupType> type) {
         types.add(type);
+    }
+
+    /** Returns the budget of groups, which the state of share partitions uses too. */
+    HeapBudget heap() {
+        return heap;
     }
 
     public GroupCoordinators coordinators() {

@@ -14,6 +14,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
@@ -39,6 +40,11 @@ public final class RecordsComponent implements Component {
         Partitions partitions = new Partitions(parts.metadata(), parts.leaders(), parts.replicas());
         FetchSessions sessions = new FetchSessions(
                 config.get(BrokerProperties.FETCH_SESSION_SLOTS),
+                new HeapBudget(
+                        HeapBudget.shareOfHeap(16),
+                        "Fetch sessions",
+                        "Further consumers name all their partitions in each fetch, which costs CPU. More heap avoids that.",
+                        clock),
                 clock,
                 parts.environment().random().newGenerator());
         NearestReplica nearest = new NearestReplica(

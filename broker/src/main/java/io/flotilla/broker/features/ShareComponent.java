@@ -13,6 +13,7 @@ import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.request.Handler;
@@ -34,22 +35,29 @@ public final class ShareComponent implements Component {
         BrokerConfig config = parts.config();
         Clock clock = parts.environment().clock();
         GroupConfigs configs = new GroupConfigs(config);
-        SharePartitions partitions = new SharePartitions(new ShareServices(
-                store,
-                groupId -> configs.of(parts.metadata().image(), groupId).delivery(),
-                parts.assignments()::refreshed,
-                new DeadLetterProducer(
-                        config,
-                        parts.metadata(),
-                        parts.leaders(),
-                        parts.topicCreator(),
-                        (brokerId, request) -> parts.controller().askBroker(brokerId, ApiKey.PRODUCE, request),
-                        clock),
-                clock,
-                parts.environment().scheduler().blocking(),
-                ShareMetrics.in(parts.metrics()),
-                new LogThrottle(clock)));
-        ShareSessions sessions = new ShareSessions(config.get(ShareProperties.MAX_SESSIONS), partitions::release);
+        HeapBudget heap = new HeapBudget(
+                HeapBudget.shareOfHeap(8),
+                "Share sessions and share partitions",
+                "Further share consumers wait. Stop those that are not needed, or give the broker more heap.",
+                clock);
+        SharePartitions partitions = new SharePartitions(
+                new ShareServices(
+                        store,
+                        groupId -> configs.of(parts.metadata().image(), groupId).delivery(),
+                        parts.assignments()::refreshed,
+                        new DeadLetterProducer(
+                                config,
+                                parts.metadata(),
+                                parts.leaders(),
+                                parts.topicCreator(),
+                                (brokerId, request) -> parts.controller().askBroker(brokerId, ApiKey.PRODUCE, request),
+                                clock),
+                        clock,
+                        parts.environment().scheduler().blocking(),
+                        ShareMetrics.in(parts.metrics()),
+                        new LogThrottle(clock)),
+                heap);
+        ShareSessions sessions = new ShareSessions(config.get(ShareProperties.MAX_SESSIONS), heap, partitions::release);
         ShareRequests requests = new ShareRequests(
                 parts.gate(Feature.SHARE_GROUPS, 1),
                 new Partitions(parts.metadata(), parts.leaders(), parts.replicas()),

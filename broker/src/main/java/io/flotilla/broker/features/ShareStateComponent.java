@@ -34,8 +34,8 @@ public final class ShareStateComponent implements Component {
         Clock clock = parts.environment().clock();
         this.parts = parts;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
-        this.coordinators =
-                new ShareCoordinators(clock, parts.metadata(), parts.leaders(), parts.shards(), this::createTopic);
+        this.coordinators = new ShareCoordinators(
+                groups.heap(), clock, parts.metadata(), parts.leaders(), parts.shards(), this::createTopic);
         CoordinatorClient client = clientOf(coordinators, parts);
         Counter writes = parts.metrics()
                 .counter("flotilla_share_state_writes", "Committed writes of the state of share partitions led here");

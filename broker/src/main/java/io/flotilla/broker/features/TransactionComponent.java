@@ -12,6 +12,7 @@ import io.flotilla.broker.api.txn.TxnOffsetCommitHandler;
 import io.flotilla.broker.api.txn.WriteTxnMarkersHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.GroupProperties;
+import io.flotilla.broker.config.properties.TransactionProperties;
 import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.controller.client.ProducerIds;
 import io.flotilla.broker.coordinator.ReplicaListener;
@@ -21,6 +22,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.model.PartitionId;
@@ -36,6 +38,7 @@ import io.flotilla.broker.txn.partition.MarkerWriter;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
 import io.flotilla.log.model.LogId;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
@@ -68,6 +71,7 @@ public final class TransactionComponent implements Component {
         TransactionServices services = new TransactionServices(
                 settings,
                 parts.rules().transactions(),
+                heapBudget(parts),
                 clock,
                 producerIds::next,
                 new MarkerSender(
@@ -101,6 +105,27 @@ public final class TransactionComponent implements Component {
                 loop,
                 intervalMs,
                 () -> gate.isOpen() ? hanging.check(intervalMs) : CompletableFuture.completedFuture(null));
+    }
+
+    private static HeapBudget heapBudget(BrokerParts parts) {
+        HeapBudget heap = new HeapBudget(
+                Objects.requireNonNullElse(
+                        parts.config().get(TransactionProperties.MAX_HEAP_BYTES), HeapBudget.shareOfHeap(8)),
+                "Transactional ids",
+                "New ids must wait. Reuse ids, lower " + TransactionProperties.ID_EXPIRATION_MS.name()
+                        + ", or raise the heap or " + TransactionProperties.MAX_HEAP_BYTES.name() + ".",
+                parts.environment().clock());
+        parts.metrics()
+                .gauge(
+                        "flotilla_transaction_coordinator_heap_bytes",
+                        "Estimated heap of the transactional ids that this broker coordinates")
+                .follow(heap::usedBytes);
+        parts.metrics()
+                .gauge(
+                        "flotilla_transaction_coordinator_heap_limit_bytes",
+                        "The heap at which this broker refuses new transactional ids")
+                .follow(heap::limitBytes);
+        return heap;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.

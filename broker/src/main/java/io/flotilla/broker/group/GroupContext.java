@@ -1,5 +1,6 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
@@ -21,4 +22,5 @@ public record GroupContext(
         Timers timers,
         Supplier<MetadataImage> metadata,
         Executor background,
-        GroupIds ids) {}
+        GroupIds ids,
+        HeapAccount heap) {}

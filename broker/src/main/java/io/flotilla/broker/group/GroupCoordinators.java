@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.classic.GroupSettings;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
@@ -20,6 +21,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
     public static final String TOPIC = TopicNames.CONSUMER_OFFSETS;
 
     private final GroupSettings settings;
+    private final HeapBudget heap;
     private final GroupPlugins plugins;
     private final Clock clock;
     private final RandomSource random;
@@ -27,6 +29,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
     /** @param createTopic asks for {@code __consumer_offsets} to be created; called often, must return at once */
     public GroupCoordinators(
             GroupSettings settings,
+            HeapBudget heap,
             GroupPlugins plugins,
             Clock clock,
             RandomSource random,
@@ -36,6 +39,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
             Runnable createTopic) {
         super(TOPIC, clock, metadata, leaders, liveness, createTopic);
         this.settings = settings;
+        this.heap = heap;
         this.plugins = plugins;
         this.clock = clock;
         this.random = random;
@@ -54,6 +58,6 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
 
     @Override
     protected GroupMachine newMachine(int partition, int term, Timers timers, IntSupplier maxBatchBytes) {
-        return new GroupMachine(settings, clock, random, timers, maxBatchBytes, plugins);
+        return new GroupMachine(settings, clock, random, timers, maxBatchBytes, heap, plugins);
     }
 }

@@ -71,10 +71,14 @@ public final class GroupIds {
 
     /** Returns the refusal for a request that expects a group of the named type under an id that has none. */
     public CoordinatorException notFound(String groupId, String type) {
-        boolean exists = classic.containsKey(groupId) || typeOf(groupId) != null;
         return new CoordinatorException(
                 ErrorCode.GROUP_ID_NOT_FOUND,
-                "Group " + groupId + (exists ? " is not a " + type + " group." : " not found."));
+                "Group " + groupId + (exists(groupId) ? " is not a " + type + " group." : " not found."));
+    }
+
+    /** Returns whether a group of any type has this id. */
+    public boolean exists(String groupId) {
+        return classic.containsKey(groupId) || typeOf(groupId) != null;
     }
 
     void add(GroupType type) {

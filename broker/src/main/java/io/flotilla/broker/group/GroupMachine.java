@@ -1,6 +1,7 @@
 package io.flotilla.broker.group;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
@@ -27,6 +28,7 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -68,6 +70,8 @@ public final class GroupMachine implements CoordinatorMachine {
     private final Offsets offsets;
     private final CopiedOffsets copied;
     private final Retention retention;
+    private final HeapAccount account;
+    private final ClassicHeap heap;
     private boolean loading = true;
 
     /** @param maxBatchBytes how large a batch of the partition may be at the moment */
@@ -77,6 +81,7 @@ public final class GroupMachine implements CoordinatorMachine {
             RandomSource random,
             Timers timers,
             IntSupplier maxBatchBytes,
+            HeapBudget budget,
             GroupPlugins plugins) {
         this.settings = settings;
         this.logThrottle = new LogThrottle(clock);
@@ -85,9 +90,12 @@ public final class GroupMachine implements CoordinatorMachine {
         this.joins = new Joins(groups, settings, clock, random, rebalances);
         this.membership = new Membership(groups, rebalances);
         this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());
-        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied);
+        this.account = new HeapAccount(budget);
+        this.heap = new ClassicHeap(groups, ids, pending, account, timers);
+        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied, heap);
         this.retention = new Retention(groups, ids, offsets, settings, timers, maxBatchBytes);
-        GroupContext context = new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids);
+        GroupContext context =
+                new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids, account);
         plugins.types().forEach(type -> ids.add(type.apply(context)));
     }
 
@@ -111,7 +119,7 @@ public final class GroupMachine implements CoordinatorMachine {
         }
         GroupType type = ids.typeOf(command.groupId());
         if (type == null) {
-            return joins.join(command);
+            return joinClassic(command);
         }
         ClassicProtocol mixed = ids.classicMembersOf(command.groupId());
         if (mixed != null) {
@@ -120,13 +128,22 @@ public final class GroupMachine implements CoordinatorMachine {
         if (type.hasMembers(command.groupId()) || !type.commitsOffsets()) {
             return Outcome.read(JoinResult.failed("", ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
         }
-        return joins.join(command).after(type.tombstones(command.groupId()));
+        return joinClassic(command).after(type.tombstones(command.groupId()));
+    }
+
+    private Outcome<JoinResult> joinClassic(JoinCommand command) {
+        heap.reserve(command.groupId(), joins.growth(command));
+        return joins.join(command);
     }
 
     /** Asks for an assignment; answered when the leader has made it. */
     public Outcome<SyncResult> sync(SyncCommand command) {
         ClassicProtocol mixed = ids.classicMembersOf(command.groupId());
-        return mixed == null ? membership.sync(command) : mixed.sync(command);
+        if (mixed != null) {
+            return mixed.sync(command);
+        }
+        heap.reserve(command.groupId(), membership.growth(command));
+        return membership.sync(command);
     }
 
     /** Shows that a member lives; REBALANCE_IN_PROGRESS asks it to join again. */
@@ -250,6 +267,7 @@ public final class GroupMachine implements CoordinatorMachine {
     @Override
     public void replayMarker(TransactionMarker marker) {
         pending.end(marker.producerId(), marker.commit(), this::putOffset);
+        changed();
     }
 
     @Override
@@ -267,6 +285,7 @@ public final class GroupMachine implements CoordinatorMachine {
         if (key == null) {
             return;
         }
+        changed();
         try {
             short recordType = key.readShort();
             switch (recordType) {
@@ -295,6 +314,20 @@ public final class GroupMachine implements CoordinatorMachine {
         groups.values().forEach(this::resume);
         ids.types().forEach(GroupType::loaded);
         retention.start();
+        heap.measure();
+        heap.changed();
+        account.loaded();
+    }
+
+    @Override
+    public void unloaded() {
+        account.close();
+    }
+
+    private void changed() {
+        if (!loading) {
+            heap.changed();
+        }
     }
 
     private void putOffset(OffsetCommitKey key, CommittedOffset offset) {

@@ -13,6 +13,7 @@ import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.classic.Rebalances;
 import io.flotilla.broker.group.classic.Subscription;
 import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
@@ -35,6 +36,7 @@ final class Offsets {
     private final Rebalances rebalances;
     private final PendingOffsets pending;
     private final CopiedOffsets copied;
+    private final ClassicHeap heap;
 
     Offsets(
             Map<String, Group> groups,
@@ -43,7 +45,8 @@ final class Offsets {
             Clock clock,
             Rebalances rebalances,
             PendingOffsets pending,
-            CopiedOffsets copied) {
+            CopiedOffsets copied,
+            ClassicHeap heap) {
         this.groups = groups;
         this.ids = ids;
         this.settings = settings;
@@ -51,6 +54,7 @@ final class Offsets {
         this.rebalances = rebalances;
         this.pending = pending;
         this.copied = copied;
+        this.heap = heap;
     }
 
     /** One error code for each offset, in order. */
@@ -68,6 +72,8 @@ final class Offsets {
         long expiry = command.retentionMs() < 0 ? CommittedOffset.NO_EXPIRY : now + command.retentionMs();
         List<MachineRecord> records = new ArrayList<>(command.offsets().size());
         List<ErrorCode> results = new ArrayList<>(command.offsets().size());
+        OffsetTable stored = group == null ? new OffsetTable() : group.offsets;
+        long growth = 0;
         for (CommitCommand.OffsetToCommit each : command.offsets()) {
             String metadata = each.metadata() == null ? "" : each.metadata();
             if (metadata.length() > settings.offsetMetadataMaxBytes()) {
@@ -79,7 +85,11 @@ final class Offsets {
                     new CommittedOffset(each.offset(), each.leaderEpoch(), metadata, now, expiry, partition.topicId());
             records.add(GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset));
             results.add(ErrorCode.NONE);
+            growth += transactional
+                    ? PendingOffsets.growth(command.groupId(), partition.topic(), offset)
+                    : stored.growth(partition.topic(), partition.partition(), offset);
         }
+        heap.reserve(command.groupId(), growth);
         return new Outcome<>(records, results);
     }
 

@@ -1,5 +1,7 @@
 package io.flotilla.broker.share;
 
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.share.state.ShareKey;
 import java.util.LinkedHashMap;
@@ -12,11 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The share partitions that this broker serves. Methods that take a replica run on its loop, the others on any thread. */
 public final class SharePartitions {
+    /** An open share partition without records in flight. */
+    private static final int PARTITION_BYTES = 1_500;
+
     private final ShareServices services;
+    private final HeapBudget heap;
     private final ConcurrentHashMap<ShareKey, SharePartition> open = new ConcurrentHashMap<>();
 
-    public SharePartitions(ShareServices services) {
+    public SharePartitions(ShareServices services, HeapBudget heap) {
         this.services = services;
+        this.heap = heap;
     }
 
     /**
@@ -32,8 +39,17 @@ public final class SharePartitions {
             if (!replica.isLeading()) {
                 return new Acquired.Failed(replica.unavailable());
             }
+            long bytes = PARTITION_BYTES + HeapSize.of(groupId);
+            if (!heap.hasRoom(bytes, true)) {
+                heap.reportRefusal();
+                return Acquired.Later.WAITING; // The member's next fetch asks again.
+            }
+            heap.add(bytes);
             ShareKey key = new ShareKey(groupId, replica.id());
-            partition = new SharePartition(key, replica, services, closed -> open.remove(key, closed));
+            partition = new SharePartition(key, replica, services, closed -> {
+                open.remove(key, closed);
+                heap.add(-bytes);
+            });
             open.put(key, partition);
             partition.start();
         }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.txn;
 
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.Collection;
@@ -31,11 +32,15 @@ public record Transaction(
         List<TxnPartition> partitions,
         long startedMs,
         long updatedMs,
-        boolean v2) {
+        boolean v2)
+        implements HeapSize.Measured {
     /** The last epoch that a client gets. The one above is for the markers that fence it. */
     static final short MAX_CLIENT_EPOCH = Short.MAX_VALUE - 1;
 
     static final long NO_ID = RecordBatch.NO_PRODUCER_ID;
+
+    private static final int OWN_BYTES = 160;
+    private static final int PARTITION_BYTES = 32;
 
     static Transaction empty(long producerId, int epoch, long previousProducerId, int timeoutMs, long nowMs) {
         return new Transaction(
@@ -53,6 +58,18 @@ public record Transaction(
 
     ProducerEpoch producer() {
         return new ProducerEpoch(producerId, epoch);
+    }
+
+    /** Estimates the heap that it takes. Partitions of one topic share its name. */
+    @Override
+    public long heapBytes() {
+        long bytes = OWN_BYTES;
+        String topic = null;
+        for (TxnPartition partition : partitions) {
+            bytes += PARTITION_BYTES + (partition.topic().equals(topic) ? 0 : HeapSize.of(partition.topic()));
+            topic = partition.topic();
+        }
+        return bytes;
     }
 
     /** Returns the transaction version that records and markers name. */

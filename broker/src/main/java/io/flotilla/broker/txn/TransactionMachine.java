@@ -1,12 +1,14 @@
 package io.flotilla.broker.txn;
 
 import io.flotilla.broker.coordinator.FollowUp;
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Held;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
@@ -41,6 +43,7 @@ public final class TransactionMachine implements CoordinatorMachine {
     private final Timers timers;
     private final TransactionServices services;
     private final Completions completions;
+    private final HeapAccount heap;
     private final LogThrottle logThrottle;
     private final Map<String, Transaction> transactions = new LinkedHashMap<>();
 
@@ -55,6 +58,7 @@ public final class TransactionMachine implements CoordinatorMachine {
         this.timers = timers;
         this.services = services;
         this.completions = new Completions(term, timers, services);
+        this.heap = new HeapAccount(services.heap());
         this.logThrottle = new LogThrottle(services.clock());
     }
 
@@ -74,12 +78,10 @@ public final class TransactionMachine implements CoordinatorMachine {
         LongFunction<Outcome<TxnResult>> retry = fresh -> initProducer(id, timeoutMs, client, fresh);
         Transaction current = transactions.get(id);
         if (current == null) {
-            return freshId == Transaction.NO_ID
-                    ? withFreshId(retry)
-                    : write(
-                            id,
-                            Transaction.empty(
-                                    freshId, services.rules().firstEpoch(), Transaction.NO_ID, timeoutMs, now()));
+            Transaction first =
+                    Transaction.empty(freshId, services.rules().firstEpoch(), Transaction.NO_ID, timeoutMs, now());
+            heap.require(HeapSize.ofEntry(id, first), true);
+            return freshId == Transaction.NO_ID ? withFreshId(retry) : write(id, first);
         }
         boolean recovers = !client.equals(ProducerEpoch.NONE);
         Transaction settled = current.completed(now());
@@ -129,7 +131,9 @@ public final class TransactionMachine implements CoordinatorMachine {
         if (current.state() == TransactionState.ONGOING && partitions.stream().allMatch(current::contains)) {
             return Outcome.read(TxnResult.ok(client));
         }
-        return write(id, current.adding(partitions, v2, now()));
+        Transaction next = current.adding(partitions, v2, now());
+        heap.require(next.heapBytes() - current.heapBytes(), false);
+        return write(id, next);
     }
 
     /** Returns for each partition whether the producer may write to it. Never waits: the next transaction must not admit a late batch. */
@@ -243,6 +247,7 @@ public final class TransactionMachine implements CoordinatorMachine {
         try {
             String id = TransactionRecords.readKey(record.key());
             Transaction next = record.value() == null ? null : TransactionRecords.readValue(record.value());
+            heap.add(HeapSize.ofEntry(id, next) - HeapSize.ofEntry(id, transactions.get(id)));
             transactions.compute(id, (key, before) -> next);
             ongoing.compute(
                     id, (key, before) -> next != null && next.state() == TransactionState.ONGOING ? next : null);
@@ -268,6 +273,7 @@ public final class TransactionMachine implements CoordinatorMachine {
                 completions.sendMarkers(id, transaction);
             }
         });
+        heap.loaded();
         scheduleTimeoutCheck();
         scheduleExpiration(services.settings().expirationCheckIntervalMs());
     }
@@ -275,6 +281,7 @@ public final class TransactionMachine implements CoordinatorMachine {
     @Override
     public void unloaded() {
         completions.cancelAll();
+        heap.close();
     }
 
     private void scheduleTimeoutCheck() {

@@ -15,6 +15,8 @@ import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.classic.SyncCommand;
 import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
 import java.nio.ByteBuffer;
@@ -41,6 +43,7 @@ public final class GroupBed {
     static final int MAX_BATCH_BYTES = 10_000;
 
     public final TestLoop loop = new TestLoop();
+    final HeapBudget heap = TestBudgets.create(loop);
     MachineHost<GroupMachine> host;
     public TestPartition partition;
     MetadataImage image = MetadataImage.EMPTY;
@@ -166,6 +169,7 @@ public final class GroupBed {
                         random(),
                         timers,
                         maxBatchBytes,
+                        heap,
                         new GroupPlugins(() -> image, Runnable::run, List.of())),
                 loop);
     }

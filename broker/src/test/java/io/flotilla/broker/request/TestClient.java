@@ -5,6 +5,7 @@ import io.flotilla.broker.api.data.FetchSessions;
 import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.quota.TestQuotas;
@@ -92,7 +93,7 @@ public final class TestClient {
     public static FetchHandler fetches(TestCluster cluster, int broker, boolean rackAware) {
         return new FetchHandler(
                 partitions(cluster, broker),
-                new FetchSessions(10, cluster.loop, new SplittableRandom(1)),
+                new FetchSessions(10, TestBudgets.create(cluster.loop), cluster.loop, new SplittableRandom(1)),
                 new NearestReplica(broker, rackAware),
                 MAX_FETCH_BYTES,
                 TestQuotas.NONE,

@@ -9,10 +9,13 @@ import static io.flotilla.wire.frame.ErrorCode.PRODUCER_FENCED;
 import static io.flotilla.wire.frame.ErrorCode.TRANSACTION_ABORTABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestPartition;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ErrorCode;
@@ -39,6 +42,7 @@ class TransactionMachineTest {
     private static final TxnPartition B = new TxnPartition("b", 0);
 
     private final TestLoop loop = new TestLoop();
+    private final HeapBudget heap = TestBudgets.create(loop);
     private final Metrics metrics = new Metrics();
     private final Counter decisions = metrics.counter("decisions", "Commits and aborts");
     private final List<Sent> sent = new ArrayList<>();
@@ -324,10 +328,37 @@ class TransactionMachineTest {
         assertThat(outcome(producer, B)).isEqualTo(TransactionOutcome.ABORT);
     }
 
+    @Test
+    void aFullBrokerRefusesNewIdsAndAnExhaustedOneStillEndsTransactions() {
+        ProducerEpoch producer = begin(true);
+        TestBudgets.fill(heap);
+        assertThat(submit(machine -> machine.initProducer("new", TIMEOUT_MS, ProducerEpoch.NONE))
+                        .handle((result, failure) -> CoordinatorException.errorOf(failure)))
+                .isCompletedWithValue(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(add(producer, B, true)).isEqualTo(NONE);
+
+        TestBudgets.exhaust(heap);
+        assertThat(submit(machine -> machine.addPartitions(ID, producer, List.of(new TxnPartition("c", 0)), true)))
+                .isCompletedExceptionally();
+        assertThat(end(producer, true, true).error()).isEqualTo(NONE);
+    }
+
+    @Test
+    void anIdCountsOnItsCoordinatorUntilItExpires() {
+        end(begin(true), true, true);
+        long used = heap.usedBytes();
+        assertThat(used).isPositive();
+        failOver();
+        assertThat(heap.usedBytes()).isEqualTo(used);
+        loop.advance(2L * EXPIRATION_MS);
+        assertThat(heap.usedBytes()).isZero();
+    }
+
     private MachineHost<TransactionMachine> newHost() {
         TransactionServices services = new TransactionServices(
                 new TransactionSettings(60_000, 1_000, EXPIRATION_MS, 10_000),
                 rules,
+                heap,
                 loop,
                 () -> CompletableFuture.completedFuture(OptionalLong.of(nextId++)),
                 (marker, version, partitions) -> {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * What a client wants to fetch, remembered between its requests so that each need only say what changed (KIP-227). Used by
@@ -49,6 +51,9 @@ final class FetchSession {
         }
     }
 
+    /** A {@link Wanted} with its key, request and entry, but without the topic's name. */
+    private static final int PARTITION_BYTES = 200;
+
     private final int id;
     private final boolean byId;
     private final Principal owner;
@@ -56,6 +61,12 @@ final class FetchSession {
     private final AtomicBoolean busy = new AtomicBoolean();
     private int nextEpoch = 1;
     private volatile long lastUsedNanos;
+
+    /** The estimate for {@link #wanted}. */
+    private long heapBytes;
+
+    /** What the budget holds for this session; -1 once the session has left the cache. */
+    private final AtomicLong countedBytes = new AtomicLong();
 
     FetchSession(int id, boolean byId, Principal owner) {
         this.owner = owner;
@@ -107,6 +118,7 @@ final class FetchSession {
                 Wanted known = wanted.get(key);
                 if (known == null) {
                     wanted.put(key, new Wanted(key, partition));
+                    heapBytes += partitionBytes(topic.topic());
                 } else {
                     known.request = partition;
                 }
@@ -116,8 +128,43 @@ final class FetchSession {
 
     void forget(FetchRequest request) {
         for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
-            topic.partitions().forEach(index -> wanted.remove(new Key(topic.topic(), topic.topicId(), index)));
+            for (int index : topic.partitions()) {
+                if (wanted.remove(new Key(topic.topic(), topic.topicId(), index)) != null) {
+                    heapBytes -= partitionBytes(topic.topic());
+                }
+            }
         }
+    }
+
+    /** Estimates the heap that a new session of this request takes. */
+    static long heapBytes(FetchRequest request) {
+        return request.topics().stream()
+                .mapToLong(topic ->
+                        partitionBytes(topic.topic()) * topic.partitions().size())
+                .sum();
+    }
+
+    private static long partitionBytes(String topic) {
+        return PARTITION_BYTES + 2L * topic.length();
+    }
+
+    /** Charges the budget with what the request added or removed; false if it has no room, or the session has left the cache. */
+    boolean charge(HeapBudget budget) {
+        long counted = countedBytes.get();
+        if (counted == heapBytes) {
+            return true;
+        }
+        long growth = heapBytes - counted;
+        if (counted < 0 || !budget.hasRoom(growth, false) || !countedBytes.compareAndSet(counted, heapBytes)) {
+            return false;
+        }
+        budget.add(growth);
+        return true;
+    }
+
+    /** Frees the session's part of the budget for good. Any thread, also while a request uses the session. */
+    void release(HeapBudget budget) {
+        budget.add(-Math.max(0, countedBytes.getAndSet(-1)));
     }
 
     int size() {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
@@ -41,6 +42,7 @@ public final class FetchSessions {
     }
 
     private final int slots;
+    private final HeapBudget heap;
     private final Clock clock;
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
     private final AtomicInteger nextId;
@@ -50,8 +52,9 @@ public final class FetchSessions {
      * @param random says where ids begin: a client may come back with the id of a session that an earlier process of this broker had, and
      *     must not get what another client wants
      */
-    public FetchSessions(int slots, Clock clock, RandomGenerator random) {
+    public FetchSessions(int slots, HeapBudget heap, Clock clock, RandomGenerator random) {
         this.slots = slots;
+        this.heap = heap;
         this.clock = clock;
         this.nextId = new AtomicInteger(random.nextInt(1, Integer.MAX_VALUE));
     }
@@ -64,14 +67,17 @@ public final class FetchSessions {
      */
     Opened open(FetchRequest request, boolean byId, Principal principal) {
         if (request.sessionEpoch() == FINAL_EPOCH || request.sessionEpoch() == INITIAL_EPOCH) {
-            sessions.computeIfPresent(
-                    request.sessionId(), (id, old) -> old.owner().equals(principal) ? null : old);
-            boolean keep =
-                    request.sessionEpoch() == INITIAL_EPOCH && partitionsOf(request) <= MAX_PARTITIONS && makeRoom();
+            FetchSession old = sessions.get(request.sessionId());
+            if (old != null && old.owner().equals(principal)) {
+                remove(old);
+            }
+            boolean keep = request.sessionEpoch() == INITIAL_EPOCH
+                    && partitionsOf(request) <= MAX_PARTITIONS
+                    && makeRoom(FetchSession.heapBytes(request));
             FetchSession session = new FetchSession(keep ? newId() : NO_SESSION, byId, principal);
             session.enter(clock.nanoTime());
             session.update(request);
-            if (keep) {
+            if (keep && session.charge(heap)) {
                 sessions.put(session.id(), session);
             }
             return new Opened.Session(session, false, session.id());
@@ -92,12 +98,12 @@ public final class FetchSessions {
         session.advance();
         session.update(request);
         session.forget(request);
-        if (session.size() > MAX_PARTITIONS) {
-            sessions.remove(session.id(), session);
+        if (session.size() > MAX_PARTITIONS || !session.charge(heap)) {
+            remove(session);
             return new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
         if (session.size() == 0) {
-            sessions.remove(session.id(), session);
+            remove(session);
             return new Opened.Session(session, true, NO_SESSION);
         }
         return new Opened.Session(session, true, session.id());
@@ -127,15 +133,24 @@ public final class FetchSessions {
         return id;
     }
 
-    private boolean makeRoom() {
-        if (sessions.size() < slots) {
-            return true;
+    private boolean makeRoom(long bytes) {
+        while (sessions.size() >= slots || !heap.hasRoom(bytes, true)) {
+            FetchSession oldest = sessions.values().stream()
+                    .min(Comparator.comparingLong(FetchSession::lastUsedNanos))
+                    .orElse(null);
+            if (oldest == null || clock.nanoTime() - oldest.lastUsedNanos() <= SAFE_NANOS) {
+                if (!heap.hasRoom(bytes, true)) {
+                    heap.reportRefusal();
+                }
+                return false;
+            }
+            remove(oldest);
         }
-        FetchSession oldest = sessions.values().stream()
-                .min(Comparator.comparingLong(FetchSession::lastUsedNanos))
-                .orElse(null);
-        return oldest != null
-                && clock.nanoTime() - oldest.lastUsedNanos() > SAFE_NANOS
-                && sessions.remove(oldest.id(), oldest);
+        return true;
+    }
+
+    private void remove(FetchSession session) {
+        sessions.remove(session.id(), session);
+        session.release(heap);
     }
 }

@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.share;
 
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ErrorCode;
@@ -20,8 +22,11 @@ public final class ShareSessions {
     static final int OPENING_EPOCH = 0;
     static final int CLOSING_EPOCH = -1;
     private static final int MAX_PARTITIONS = 20_000;
+    private static final int SESSION_BYTES = 500;
+    private static final int PARTITION_BYTES = 100;
 
     private final int maxSessions;
+    private final HeapBudget heap;
     private final BiConsumer<String, String> onClose;
     private final ConcurrentHashMap<Member, Session> sessions = new ConcurrentHashMap<>();
 
@@ -40,11 +45,16 @@ public final class ShareSessions {
             int nextEpoch,
             Set<PartitionId> partitions,
             List<PartitionId> added,
-            AtomicBoolean ended) {}
+            AtomicBoolean ended) {
+        long heapBytes() {
+            return SESSION_BYTES + HeapSize.of(member.groupId()) + (long) PARTITION_BYTES * partitions.size();
+        }
+    }
 
     /** {@code onClose} gets the group id and member id of each session that ends without a successor. */
-    public ShareSessions(int maxSessions, BiConsumer<String, String> onClose) {
+    public ShareSessions(int maxSessions, HeapBudget heap, BiConsumer<String, String> onClose) {
         this.maxSessions = maxSessions;
+        this.heap = heap;
         this.onClose = onClose;
     }
 
@@ -57,11 +67,13 @@ public final class ShareSessions {
                     ErrorCode.SHARE_SESSION_LIMIT_REACHED,
                     "This broker has " + maxSessions + " share sessions, the limit of group.share.max.share.sessions");
         }
-        Session replaced = sessions.put(member, opened);
-        if (replaced != null) {
-            replaced.ended().set(true);
-        }
-        return opened;
+        return sessions.compute(member, (key, replaced) -> {
+            count(replaced, opened);
+            if (replaced != null) {
+                replaced.ended().set(true);
+            }
+            return opened;
+        });
     }
 
     /** Checks the epoch of a request, and moves the session on. The closing epoch always fits, and changes nothing yet. */
@@ -69,8 +81,18 @@ public final class ShareSessions {
             Member member, long connectionId, int epoch, Collection<PartitionId> named, List<PartitionId> forgotten) {
         return sessions.compute(member, (key, session) -> {
             Session current = checked(session, epoch);
-            return epoch == CLOSING_EPOCH ? current : next(current, connectionId, named, forgotten);
+            Session next = epoch == CLOSING_EPOCH ? current : next(current, connectionId, named, forgotten);
+            count(current, next);
+            return next;
         });
+    }
+
+    private void count(@Nullable Session before, Session after) {
+        long growth = after.heapBytes() - (before == null ? 0 : before.heapBytes());
+        if (!heap.hasRoom(growth, before == null)) {
+            throw new ApiException(ErrorCode.SHARE_SESSION_LIMIT_REACHED, heap.reportRefusal());
+        }
+        heap.add(growth);
     }
 
     private static Session checked(@Nullable Session session, int epoch) {
@@ -109,6 +131,7 @@ public final class ShareSessions {
     /** Ends a session, unless another request has moved it on or replaced it. */
     void close(Session session) {
         if (sessions.remove(session.member(), session)) {
+            heap.add(-session.heapBytes());
             session.ended().set(true);
             onClose.accept(session.member().groupId(), session.member().memberId());
         }

@@ -359,6 +359,7 @@ public final class BrokerProperties {
                             GroupProperties.MIN_SESSION_TIMEOUT_MS,
                             GroupProperties.MAX_SESSION_TIMEOUT_MS,
                             GroupProperties.MAX_SIZE,
+                            GroupProperties.MAX_HEAP_BYTES,
                             GroupProperties.STREAMS_MAX_SIZE,
                             GroupProperties.STREAMS_ASSIGNORS,
                             GroupProperties.INITIAL_REBALANCE_DELAY_MS,
@@ -386,6 +387,7 @@ public final class BrokerProperties {
                     "Transactions",
                     List.of(
                             TransactionProperties.MAX_TIMEOUT_MS,
+                            TransactionProperties.MAX_HEAP_BYTES,
                             TransactionProperties.TIMEOUT_CHECK_INTERVAL_MS,
                             TransactionProperties.ID_EXPIRATION_MS,
                             TransactionProperties.EXPIRATION_CHECK_INTERVAL_MS,

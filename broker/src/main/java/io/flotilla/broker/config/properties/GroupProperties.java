@@ -59,6 +59,12 @@ public final class GroupProperties {
             .byDefault("10000")
             .doc("Members of one group; more are refused. Kafka's default is no limit.");
 
+    public static final Property<Long> MAX_HEAP_BYTES = Property.longInteger("group.coordinator.max.heap.bytes")
+            .range(1024, Long.MAX_VALUE)
+            .doc(
+                    "Estimated heap for the groups that a broker coordinates, with their members and offsets, in bytes. Past it, new groups"
+                            + " must wait, and existing ones may grow by a quarter more. Unset: a quarter of the heap. Kafka has no such limit.");
+
     public static final Property<Integer> STREAMS_MAX_SIZE = Property.integer("group.streams.max.size")
             .range(1, INT_MAX)
             .byDefault("10000")

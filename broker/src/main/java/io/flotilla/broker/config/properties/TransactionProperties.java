@@ -11,6 +11,12 @@ public final class TransactionProperties {
             .byDefault("900000")
             .doc("Longest `transaction.timeout.ms` that a producer may request, in milliseconds.");
 
+    public static final Property<Long> MAX_HEAP_BYTES = Property.longInteger("transaction.coordinator.max.heap.bytes")
+            .range(1024, Long.MAX_VALUE)
+            .doc(
+                    "Estimated heap for the transactional ids that a broker coordinates, in bytes. Past it, new ids must wait, and the"
+                            + " transactions of existing ones may take a quarter more. Unset: an eighth of the heap. Kafka has no such limit.");
+
     public static final Property<Integer> TIMEOUT_CHECK_INTERVAL_MS = Property.integer(
                     "transaction.abort.timed.out.transaction.cleanup.interval.ms")
             .range(1, Integer.MAX_VALUE)

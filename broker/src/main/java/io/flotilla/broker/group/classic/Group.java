@@ -1,6 +1,7 @@
 package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.group.offsets.OffsetTable;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +19,12 @@ import java.util.Set;
 public final class Group {
     public static final int NO_GENERATION = -1;
     public static final long NO_TIMESTAMP = -1;
+
+    /** The group itself, its empty collections and its timers. */
+    private static final int OWN_BYTES = 600;
+
+    /** The entry and the timer of an id in {@link #pending}. */
+    private static final int PENDING_BYTES = 300;
 
     public final String id;
     public final OffsetTable offsets;
@@ -128,6 +135,7 @@ public final class Group {
     void changeProtocols(Member member, List<Protocol> protocols) {
         count(member.protocols, -1);
         member.protocols = protocols;
+        member.protocolBytes = Member.heapBytes(protocols);
         member.isRemembered = false;
         count(protocols, 1);
     }
@@ -225,6 +233,18 @@ public final class Group {
             all.add(new JoinResult.JoinedMember(member.id, member.instanceId, member.metadata(protocol)));
         }
         return all;
+    }
+
+    /** Estimates the heap that the group takes with its members and offsets. */
+    public long heapBytes() {
+        long bytes = OWN_BYTES + HeapSize.of(id) + HeapSize.of(protocolType) + offsets.heapBytes();
+        for (Member member : members.values()) {
+            bytes += member.heapBytes();
+        }
+        for (String memberId : pending) {
+            bytes += PENDING_BYTES + HeapSize.of(memberId);
+        }
+        return bytes;
     }
 
     private boolean supportedByAll(String name) {

@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.Held;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -52,13 +53,34 @@ public final class Joins {
         return memberId.isEmpty() ? joinWithoutId(group, command) : joinWithId(group, command);
     }
 
+    /** Estimates the heap that a join adds if it succeeds. A member that returns with the same protocols adds none. */
+    public long growth(JoinCommand command) {
+        Group group = groups.get(command.groupId());
+        MemberIdentity identity = command.member();
+        Member known = group == null ? null : find(group, identity);
+        long bytes = Member.heapBytes(command.protocols());
+        if (known != null) {
+            return bytes - known.protocolBytes + command.clientId().length() - known.clientId.length();
+        }
+        // A new id repeats the instance id or the client id.
+        String id = identity.instanceId() == null ? command.clientId() : identity.instanceId();
+        return bytes
+                + Member.heapBytes(id, identity.instanceId(), command.clientId())
+                + HeapSize.of(command.protocolType());
+    }
+
+    /** Returns the member that joins again, or the one that a restarted static member replaces, or null. */
+    private static Member find(Group group, MemberIdentity identity) {
+        boolean restarted = identity.memberId().isEmpty() && identity.instanceId() != null;
+        return group.member(restarted ? group.staticMember(identity.instanceId()) : identity.memberId());
+    }
+
     /**
      * While a rebalance is prepared, those who already wait are counted, not the members: when the limit was lowered, the
      * last to join again are those who have to go. A static member that was restarted takes its own place.
      */
     private boolean hasRoom(Group group, MemberIdentity identity) {
-        boolean restarted = identity.memberId().isEmpty() && identity.instanceId() != null;
-        Member member = group.member(restarted ? group.staticMember(identity.instanceId()) : identity.memberId());
+        Member member = find(group, identity);
         return switch (group.state()) {
             case EMPTY -> true;
             case PREPARING_REBALANCE ->

@@ -1,11 +1,18 @@
 package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.Held;
+import io.flotilla.broker.heap.HeapSize;
 import java.util.List;
 
 /** A member of a group. */
 public final class Member {
     public static final byte[] NO_ASSIGNMENT = {};
+
+    /** The member itself, its entries in the group, its timer and the request that it waits in. */
+    private static final int OWN_BYTES = 1_000;
+
+    /** A protocol's entry among the group's supporters, and its copy in the waiting request. */
+    private static final int PROTOCOL_BYTES = 80;
 
     public final String id;
     /** Null for a dynamic member. */
@@ -17,6 +24,8 @@ public final class Member {
     int rebalanceTimeoutMs;
     /** Best first. */
     List<Protocol> protocols;
+    /** The {@link #heapBytes(List)} of {@link #protocols}, which may be too many to measure often. */
+    long protocolBytes;
 
     public byte[] assignment = NO_ASSIGNMENT;
     /** Known from the log, which names only the protocol that the group had chosen. */
@@ -42,6 +51,21 @@ public final class Member {
         this.sessionTimeoutMs = sessionTimeoutMs;
         this.rebalanceTimeoutMs = rebalanceTimeoutMs;
         this.protocols = protocols;
+        this.protocolBytes = heapBytes(protocols);
+    }
+
+    /** Estimates the heap that the member takes. */
+    long heapBytes() {
+        return heapBytes(id, instanceId, clientId) + protocolBytes + HeapSize.of(assignment);
+    }
+
+    /** Estimates the heap that a member takes without its protocols and assignment. */
+    static long heapBytes(String id, String instanceId, String clientId) {
+        return OWN_BYTES + HeapSize.of(id) + HeapSize.of(instanceId) + HeapSize.of(clientId);
+    }
+
+    static long heapBytes(List<Protocol> protocols) {
+        return HeapSize.of(protocols) + (long) PROTOCOL_BYTES * protocols.size();
     }
 
     boolean isStatic() {

@@ -2,6 +2,7 @@ package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.Held;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,6 +39,21 @@ public final class Membership {
                 yield Outcome.read(Rebalances.syncResult(group, member));
             }
         };
+    }
+
+    /** Estimates the heap that the assignments of a sync add if it succeeds. */
+    public long growth(SyncCommand command) {
+        Group group = groups.get(command.groupId());
+        if (group == null
+                || group.state() != GroupState.COMPLETING_REBALANCE
+                || command.assignments().isEmpty()) {
+            return 0;
+        }
+        long bytes = 0;
+        for (Member member : group.members()) {
+            bytes += HeapSize.of(command.assignments().get(member.id)) - HeapSize.of(member.assignment);
+        }
+        return bytes;
     }
 
     public ErrorCode heartbeat(String groupId, MemberIdentity identity, int generation) {

@@ -100,7 +100,6 @@ final class Expressions {
             scans.remove(key);
             return Outcome.read(false);
         }
-        scans.put(key, scan);
         var result = new ConsumerGroupRegularExpressionValue(topics, scan.imageOffset, scan.startedAt);
         Change<ConsumerState, ConsumerMember, PartitionId> change = groups.open(key.groupId, false);
         if (!ConsumerMember.sorted(result.topics())
@@ -109,7 +108,8 @@ final class Expressions {
             change.requireAssignment();
             groups.advance(change);
         }
-        return change.finish(true);
+        change.onFinish(() -> scans.put(key, scan));
+        return change.finishIfRoom();
     }
 
     private static boolean isUsed(Roster<ConsumerState, ConsumerMember, PartitionId> group, String regex) {

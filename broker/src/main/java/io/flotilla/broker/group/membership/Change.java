@@ -1,6 +1,8 @@
 package io.flotilla.broker.group.membership;
 
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Delivery;
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.wire.message.ConsumerGroupTargetAssignmentMetadataValue;
@@ -21,12 +23,19 @@ public final class Change<G, M, T extends Comparable<T>> {
     private final List<MachineRecord> records = new ArrayList<>();
     private final List<Delivery<?>> deliveries = new ArrayList<>();
     private final List<Runnable> actions = new ArrayList<>();
+    private final HeapAccount heap;
+    private final Roster<G, M, T> stored;
+    private final boolean isNew;
     private Roster<G, M, T> group;
     private boolean assignmentOutdated;
 
-    Change(GroupFormat<G, M, T> format, Roster<G, M, T> group) {
+    /** @param isNew whether no group of any type has this id yet */
+    Change(GroupFormat<G, M, T> format, Roster<G, M, T> group, HeapAccount heap, boolean isNew) {
         this.format = format;
         this.types = format.types();
+        this.heap = heap;
+        this.stored = group;
+        this.isNew = isNew;
         this.group = group;
     }
 
@@ -90,6 +99,25 @@ public final class Change<G, M, T extends Comparable<T>> {
     /** Defers an effect outside the log, such as a timer, until {@link #finish}. */
     public void onFinish(Runnable action) {
         actions.add(action);
+    }
+
+    /**
+     * Checks that the heap has room for the writes so far. Commands that remove members never ask, so that they cannot fail.
+     *
+     * @throws CoordinatorException if it has none
+     */
+    public void requireHeap() {
+        heap.require(group.heapBytes() - stored.heapBytes(), isNew);
+    }
+
+    /** Like {@link #finish} for work without a caller, but drops the change if the heap has no room. The next heartbeat repeats it. */
+    public Outcome<Boolean> finishIfRoom() {
+        try {
+            requireHeap();
+        } catch (CoordinatorException e) {
+            return Outcome.read(false);
+        }
+        return finish(true);
     }
 
     /** Ends the command. Its records are atomic. */

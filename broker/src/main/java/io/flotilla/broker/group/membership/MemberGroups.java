@@ -78,7 +78,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
      */
     public final Change<G, M, T> open(String groupId, boolean create) {
         if (!create || groups.containsKey(groupId)) {
-            return new Change<>(format, group(groupId));
+            return draft(group(groupId));
         }
         Change<G, M, T> change = openNew(groupId);
         change.include(Outcome.ofMany(context.ids().claim(groupId, this), true));
@@ -87,14 +87,22 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
 
     /** Starts a group without records. The caller must free its id in the same change. */
     public final Change<G, M, T> openNew(String groupId) {
-        return new Change<>(format, new Roster<>(format, groupId));
+        return new Change<>(
+                format,
+                new Roster<>(format, groupId),
+                context.heap(),
+                !context.ids().exists(groupId));
+    }
+
+    private Change<G, M, T> draft(Roster<G, M, T> group) {
+        return new Change<>(format, group, context.heap(), false);
     }
 
     /**
      * Admits the member, stores what it says about itself, updates the target assignment and moves the member toward it.
      *
      * @param member the stored member, if any, with the request's changes
-     * @throws CoordinatorException UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH or GROUP_MAX_SIZE_REACHED
+     * @throws CoordinatorException UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, GROUP_MAX_SIZE_REACHED, or as {@link Change#requireHeap}
      */
     public final Standing<T> heartbeat(Change<G, M, T> change, Heartbeat<T> heartbeat, M member) {
         MetadataImage image = context.metadata().get();
@@ -111,6 +119,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         }
         targets.advance(change, image, before.members().isEmpty() ? limits.initialDelayMs() : 0);
         Progress<T> progress = reconcile(change, heartbeat, image);
+        change.requireHeap();
         setDeadline(change, memberId, Deadline.SESSION, rules.sessionTimeoutMs(member, limits));
 
         boolean changed = heartbeat.joins()
@@ -193,7 +202,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         });
     }
 
-    /** Throws what {@link #heartbeat} would throw, and changes nothing. */
+    /** Throws what {@link #heartbeat} would throw about the member, and changes nothing. */
     protected final void admit(Roster<G, M, T> group, Heartbeat<T> heartbeat, MetadataImage image) {
         if (heartbeat.joins()) {
             GroupLimits limits = rules.limits(group.id(), image);
@@ -239,7 +248,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         if (group == null || !group.members().containsKey(key.memberId())) {
             return Outcome.read(false);
         }
-        Change<G, M, T> change = new Change<>(format, group);
+        Change<G, M, T> change = draft(group);
         remove(change, List.of(key.memberId()), key.deadline().reason);
         return change.finish(true);
     }
@@ -254,6 +263,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         RecordKey key = RecordKey.read(recordType, keyBytes);
         Roster<G, M, T> known = groups.get(key.groupId());
         Roster<G, M, T> group = (known == null ? new Roster<>(format, key.groupId()) : known).replay(key, value);
+        context.heap().add(group.heapBytes() - (known == null ? 0 : known.heapBytes()));
         if (group.hasRecords()) {
             groups.put(key.groupId(), group);
         } else {
@@ -265,7 +275,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     @Override
     public void loaded() {
         for (Roster<G, M, T> group : groups.values()) {
-            Change<G, M, T> timersOnly = new Change<>(format, group);
+            Change<G, M, T> timersOnly = draft(group);
             startDeadlines(timersOnly);
             timersOnly.finish(true);
         }

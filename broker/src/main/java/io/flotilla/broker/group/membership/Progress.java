@@ -59,6 +59,10 @@ public record Progress<T extends Comparable<T>>(
         return held;
     }
 
+    int heldCount() {
+        return assigned.size() + revoking.size();
+    }
+
     public boolean holds(T thing) {
         return assigned.containsKey(thing) || revoking.containsKey(thing);
     }

@@ -1,12 +1,14 @@
 package io.flotilla.broker.group.membership;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupTargetAssignmentMetadataValue;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -25,6 +27,15 @@ public final class Roster<G, M, T extends Comparable<T>> {
     /** The epoch of a group without records and of its empty target. Members need an epoch above 0 before the first assignment. */
     private static final int INITIAL_EPOCH = 1;
 
+    /** The roster itself, and what the coordinator notes about the group outside the log. */
+    private static final int OWN_BYTES = 800;
+
+    /** A member's timers. */
+    private static final int TIMER_BYTES = 400;
+
+    /** An entry of {@link #holders}, with its set. */
+    private static final int HOLDER_BYTES = 160;
+
     private final GroupFormat<G, M, T> format;
     private final String id;
 
@@ -37,11 +48,14 @@ public final class Roster<G, M, T extends Comparable<T>> {
     private PSortedMap<String, Progress<T>> progress = TreePMap.empty();
     /** The inverse of {@link #progress}. In the middle of a compacted log even an exclusive thing can have several holders. */
     private PSortedMap<T, PSortedSet<String>> holders = TreePMap.empty();
+    /** The estimate for all fields; each replay measures only what it changes. */
+    private long heapBytes;
 
     Roster(GroupFormat<G, M, T> format, String id) {
         this.format = format;
         this.id = id;
         this.state = format.initialState();
+        this.heapBytes = OWN_BYTES + HeapSize.of(id) + HeapSize.of(state);
     }
 
     private Roster(Roster<G, M, T> original) {
@@ -54,6 +68,7 @@ public final class Roster<G, M, T extends Comparable<T>> {
         this.targets = original.targets;
         this.progress = original.progress;
         this.holders = original.holders;
+        this.heapBytes = original.heapBytes;
     }
 
     public String id() {
@@ -143,6 +158,11 @@ public final class Roster<G, M, T extends Comparable<T>> {
         return keys;
     }
 
+    /** Estimates the heap that the group takes, which is none if it has no records. */
+    long heapBytes() {
+        return hasRecords() ? heapBytes : 0;
+    }
+
     boolean hasRecords() {
         return epoch != null || !members.isEmpty() || !keys().isEmpty();
     }
@@ -156,23 +176,38 @@ public final class Roster<G, M, T extends Comparable<T>> {
         if (key.type() == types.group()) {
             GroupFormat.GroupValue<G> value = in == null ? null : format.readGroup(state, in, version);
             next.epoch = value == null ? null : value.epoch();
-            next.state = value == null ? state : value.state();
+            next.replaceState(value == null ? state : value.state());
         } else if (key.type() == types.targetEpoch()) {
             next.targetEpoch = in == null ? null : ConsumerGroupTargetAssignmentMetadataValue.read(in, version);
         } else if (key.type() == types.member()) {
             next.members = in == null ? members.minus(member) : members.plus(member, format.readMember(in, version));
+            next.heapBytes +=
+                    growth(members, next.members, member) + (long) TIMER_BYTES * (next.members.size() - members.size());
         } else if (key.type() == types.target()) {
             next.targets = in == null
                     ? targets.minus(member)
                     : targets.plus(member, Collections.unmodifiableSortedSet(format.readTarget(in, version)));
+            next.heapBytes += growth(targets, next.targets, member);
         } else if (key.type() == types.progress()) {
             next.progress =
                     in == null ? progress.minus(member) : progress.plus(member, format.readProgress(in, version));
             next.moveHoldings(member, progress(member), next.progress(member));
+            long moreHeld =
+                    (long) next.progress(member).heldCount() - progress(member).heldCount();
+            next.heapBytes += growth(progress, next.progress, member) + HOLDER_BYTES * moreHeld;
         } else {
-            next.state = format.replayOther(state, key, in, version);
+            next.replaceState(format.replayOther(state, key, in, version));
         }
         return next;
+    }
+
+    private void replaceState(G next) {
+        heapBytes += HeapSize.of(next) - HeapSize.of(state);
+        state = next;
+    }
+
+    private static long growth(Map<String, ?> before, Map<String, ?> after, String member) {
+        return HeapSize.ofEntry(member, after.get(member)) - HeapSize.ofEntry(member, before.get(member));
     }
 
     private void moveHoldings(String member, Progress<T> before, Progress<T> after) {

@@ -116,7 +116,7 @@ final class Targets<G, M, T extends Comparable<T>> {
             return Outcome.read(false);
         }
         advance(change, context.metadata().get(), 0);
-        return change.finish(true);
+        return change.finishIfRoom();
     }
 
     private void computeInBackground(Roster<G, M, T> group, Plan plan, MetadataImage image) {
@@ -152,10 +152,10 @@ final class Targets<G, M, T extends Comparable<T>> {
         if (!renamed && group.targetEpoch() < input.epoch() && input.epoch() <= group.epoch()) {
             install(change, input.epoch(), targets);
         }
-        context.timers().schedule(plan, 0, () -> resume(input.id()));
+        change.onFinish(() -> context.timers().schedule(plan, 0, () -> resume(input.id())));
         // The records may exceed a batch. If only some survive, the epoch is missing and the next coordinator assigns
         // again.
-        return Outcome.ofMany(change.finish(true).records(), true);
+        return Outcome.ofMany(change.finishIfRoom().records(), true);
     }
 
     private void install(Change<G, M, T> change, int epoch, Map<String, SortedSet<T>> targets) {
@@ -167,10 +167,10 @@ final class Targets<G, M, T extends Comparable<T>> {
             }
         }
         change.putTargetEpoch(epoch, context.clock().millis());
-        LOG.info(
+        change.onFinish(() -> LOG.info(
                 "group {}: new target assignment for epoch {} with {} members",
                 group.id(),
                 epoch,
-                group.members().size());
+                group.members().size()));
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.offsets;
 
+import io.flotilla.broker.heap.HeapSize;
 import java.util.UUID;
 
 /**
@@ -26,12 +27,19 @@ public record CommittedOffset(
         this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, 0);
     }
 
+    private static final int OWN_BYTES = 160;
+
     /** Stands for "no time of its own". */
     public static final long NO_EXPIRY = -1;
 
     /** Replaces an offset that a transaction may still change, for a reader that requires stable offsets. */
     public static final CommittedOffset UNSTABLE =
             new CommittedOffset(-1, -1, "", Long.MIN_VALUE, NO_EXPIRY, TopicPartition.NO_TOPIC_ID);
+
+    /** Estimates the heap that it takes as an entry of a map. */
+    public long heapBytes() {
+        return OWN_BYTES + (metadata.isEmpty() ? 0 : HeapSize.of(metadata));
+    }
 
     /** Whether a mirror link wrote it. */
     public boolean copied() {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.offsets;
 
+import io.flotilla.broker.heap.HeapSize;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -8,6 +9,9 @@ import java.util.TreeMap;
 /** The committed offsets of one group, by topic and partition. */
 public final class OffsetTable {
     private final SortedMap<String, SortedMap<Integer, CommittedOffset>> topics = new TreeMap<>();
+
+    /** The sum of {@link #topicBytes} and {@link CommittedOffset#heapBytes} over {@link #topics}. */
+    private long heapBytes;
 
     public boolean isEmpty() {
         return topics.isEmpty();
@@ -27,14 +31,36 @@ public final class OffsetTable {
     }
 
     public void put(String topic, int partition, CommittedOffset offset) {
+        heapBytes += growth(topic, partition, offset);
         topics.computeIfAbsent(topic, name -> new TreeMap<>()).put(partition, offset);
+    }
+
+    /** Estimates the heap that {@link #put} would add. */
+    public long growth(String topic, int partition, CommittedOffset offset) {
+        Map<Integer, CommittedOffset> partitions = topics.get(topic);
+        if (partitions == null) {
+            return topicBytes(topic) + offset.heapBytes();
+        }
+        CommittedOffset before = partitions.get(partition);
+        return offset.heapBytes() - (before == null ? 0 : before.heapBytes());
+    }
+
+    /** Estimates the heap that the offsets take. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long topicBytes(String topic) {
+        return HeapSize.ofEntry(topic, Map.of());
     }
 
     public void remove(String topic, int partition) {
         Map<Integer, CommittedOffset> partitions = topics.get(topic);
         if (partitions != null) {
-            partitions.remove(partition);
+            CommittedOffset removed = partitions.remove(partition);
+            heapBytes -= removed == null ? 0 : removed.heapBytes();
             if (partitions.isEmpty()) {
+                heapBytes -= topicBytes(topic);
                 topics.remove(topic);
             }
         }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.offsets;
 
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.message.OffsetCommitKey;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class PendingOffsets {
+    /** The key of a pending offset without its strings, and its entries in both maps. */
+    private static final int KEY_BYTES = 300;
+
     /** By group, then partition, then producer id in log order. No map in here is empty. */
     private final Map<String, Map<OffsetCommitKey, Map<Long, CommittedOffset>>> groups = new HashMap<>();
 
@@ -37,6 +41,33 @@ public final class PendingOffsets {
     /** Returns the partitions for which a group has pending offsets. */
     public Set<OffsetCommitKey> keys(String groupId) {
         return groups.getOrDefault(groupId, Collections.emptyMap()).keySet();
+    }
+
+    /** Estimates the heap that all pending offsets take. */
+    public long heapBytes() {
+        long bytes = 0;
+        for (Set<OffsetCommitKey> keys : producers.values()) {
+            for (OffsetCommitKey key : keys) {
+                bytes += keyBytes(key.group(), key.topic());
+            }
+        }
+        for (Map<OffsetCommitKey, Map<Long, CommittedOffset>> group : groups.values()) {
+            for (Map<Long, CommittedOffset> writers : group.values()) {
+                bytes += writers.values().stream()
+                        .mapToLong(CommittedOffset::heapBytes)
+                        .sum();
+            }
+        }
+        return bytes;
+    }
+
+    /** Estimates the heap that {@link #add} adds at most. */
+    public static long growth(String groupId, String topic, CommittedOffset offset) {
+        return keyBytes(groupId, topic) + offset.heapBytes();
+    }
+
+    private static long keyBytes(String groupId, String topic) {
+        return KEY_BYTES + HeapSize.of(groupId) + HeapSize.of(topic);
     }
 
     /** Drops the pending offsets of a partition, which a later record overrides. */

@@ -180,6 +180,9 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         // The commit of a new epoch proves that this broker still coordinates, so that the group really is empty.
         change.requireAssignment();
         advance(change);
+        if (!contains(groupId)) {
+            change.requireHeap();
+        }
         Held<ErrorCode> caller = new Held<>();
         Runnable start = () -> work.get().whenComplete((done, failure) -> context.timers()
                 .execute(() -> unlock(groupId, failure, onSuccess, caller)));

@@ -65,7 +65,12 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
     /** A group may have {@code maxSize} members; {@code rebalances} counts the computed assignments. */
     public StreamsGroups(
             GroupContext context, GroupConfigs configs, int maxSize, Counter rebalances, ChangelogEnds changelogs) {
-        this(context, configs, maxSize, rebalances, new WarmupWatch(new GroupNotes(), changelogs, context.clock()));
+        this(
+                context,
+                configs,
+                maxSize,
+                rebalances,
+                new WarmupWatch(new GroupNotes(context.heap()), changelogs, context.clock()));
     }
 
     private StreamsGroups(
@@ -107,7 +112,6 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
         GroupNotes.Note note = notes.of(group.id());
         if (joins) {
             note.leftState = note.leftState.joined(member.processId());
-            note.lags.retain(group.members().keySet());
         }
         if (first) {
             note.uploads.restarted();
@@ -200,6 +204,10 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
         Heartbeat<TaskCopy> heartbeat =
                 HeartbeatRequests.heartbeat(request, owned, change.group().progress(request.memberId()));
         admit(change.group(), heartbeat, image); // A refused member must leave no report.
+        if (request.memberEpoch() == HeartbeatRequests.JOIN) {
+            // Drops the report of a static predecessor, or of a member for which the heap had no room.
+            notes.of(request.groupId()).lags.retain(change.group().members().keySet());
+        }
         warmups.report(change, request, caller.version(), config, image);
         Standing<TaskCopy> standing = heartbeat(change, heartbeat, member);
         var response = StreamsGroupHeartbeatResponse.builder()
@@ -267,6 +275,10 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
     @SuppressWarnings("ReferenceEquality") // A roster is immutable, and each change replaces it.
     private Endpoints endpoints(
             Roster<Application, StreamsGroupMemberMetadataValue, TaskCopy> group, Topology topology) {
+        if (!contains(group.id()) || group(group.id()) != group) {
+            // A draft is never seen again, and a note of it would keep a second copy of the group on the heap.
+            return Endpoints.of(group, topology, metadata.get());
+        }
         GroupNotes.Note note = notes.of(group.id());
         if (note.endpoints == null || note.endpoints.source() != group) {
             note.endpoints = Endpoints.of(group, topology, metadata.get());

@@ -1,7 +1,9 @@
 package io.flotilla.broker.group.streams;
 
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.group.streams.topology.Lag;
 import io.flotilla.broker.group.streams.topology.TaskId;
+import io.flotilla.broker.heap.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ final class TaskLags {
     /** An older end would make a member seem closer than it is. It outlasts the longest default heartbeat interval. */
     private static final long MAX_AGE_MS = 20_000;
 
+    private final HeapAccount heap;
     private volatile PMap<String, OffsetReport> reports = HashTreePMap.empty();
     private volatile Ends ends = Ends.NONE;
     private CompletableFuture<?> measurement = CompletableFuture.completedFuture(null);
@@ -29,17 +32,26 @@ final class TaskLags {
         static final Ends NONE = new Ends(Map.of(), Long.MIN_VALUE);
     }
 
+    TaskLags(HeapAccount heap) {
+        this.heap = heap;
+    }
+
     OffsetReport report(String memberId) {
         return reports.getOrDefault(memberId, OffsetReport.NONE);
     }
 
+    /** Throws if the heap has no room for the report; see {@link HeapAccount#require}. */
     void put(String memberId, OffsetReport report) {
+        long growth = HeapSize.ofEntry(memberId, report) - HeapSize.ofEntry(memberId, reports.get(memberId));
+        heap.require(growth, false);
+        heap.add(growth);
         reports = reports.plus(memberId, report);
     }
 
     void retain(Set<String> memberIds) {
         List<String> gone = new ArrayList<>(reports.keySet());
         gone.removeIf(memberIds::contains);
+        gone.forEach(memberId -> heap.add(-HeapSize.ofEntry(memberId, reports.get(memberId))));
         reports = reports.minusAll(gone);
     }
 

@@ -83,6 +83,7 @@ final class TopologyUploads {
         var stored = application.description();
         if (stored == null || !stored.topologyDescription().equals(description)) {
             change.put(StreamsFormat.DESCRIPTION, null, request);
+            change.requireHeap();
         }
         outdated = false;
     }

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.properties.ShareCoordinatorProperties;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -31,13 +32,20 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
     /** The topic that holds the state of share partitions. */
     public static final String TOPIC = TopicNames.SHARE_GROUP_STATE;
 
+    private final HeapBudget heap;
     private final Clock clock;
     private final MetadataCache metadata;
 
     /** Creates the coordinators; {@code createTopic} requests the topic's creation, is called often and must not block. */
     public ShareCoordinators(
-            Clock clock, MetadataCache metadata, LeaderTable leaders, Liveness liveness, Runnable createTopic) {
+            HeapBudget heap,
+            Clock clock,
+            MetadataCache metadata,
+            LeaderTable leaders,
+            Liveness liveness,
+            Runnable createTopic) {
         super(TOPIC, clock, metadata, leaders, liveness, createTopic);
+        this.heap = heap;
         this.clock = clock;
         this.metadata = metadata;
     }
@@ -55,7 +63,8 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
 
     @Override
     protected ShareStateMachine newMachine(int partition, int term, Timers timers, IntSupplier maxBatchBytes) {
-        return new ShareStateMachine(clock, timers, topic -> metadata.image().isDeleted(topic), this::partitionCount);
+        return new ShareStateMachine(
+                clock, timers, heap, topic -> metadata.image().isDeleted(topic), this::partitionCount);
     }
 
     private int partitionCount(UUID topicId) {

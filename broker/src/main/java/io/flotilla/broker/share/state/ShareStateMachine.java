@@ -1,11 +1,14 @@
 package io.flotilla.broker.share.state;
 
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -36,20 +39,30 @@ public final class ShareStateMachine implements CoordinatorMachine {
     private static final short KEY_TYPE = 0;
     private static final short KEY_VERSION = 0;
 
+    /** What the first state of a share partition takes, for asking before it exists. */
+    private static final int NEW_STATE_BYTES = 256;
+
     private final Clock clock;
     private final Timers timers;
     private final Predicate<UUID> isDeletedTopic;
     private final ToIntFunction<UUID> partitionCounts;
+    private final HeapAccount heap;
     private final LogThrottle logThrottle;
     /** By group id. No inner map is empty. */
     private final Map<String, Map<PartitionId, Snapshot>> groups = new LinkedHashMap<>();
 
     /** {@code partitionCounts} gives 0 for a topic that this broker does not know. */
-    ShareStateMachine(Clock clock, Timers timers, Predicate<UUID> isDeletedTopic, ToIntFunction<UUID> partitionCounts) {
+    ShareStateMachine(
+            Clock clock,
+            Timers timers,
+            HeapBudget budget,
+            Predicate<UUID> isDeletedTopic,
+            ToIntFunction<UUID> partitionCounts) {
         this.partitionCounts = partitionCounts;
         this.clock = clock;
         this.timers = timers;
         this.isDeletedTopic = isDeletedTopic;
+        this.heap = new HeapAccount(budget);
         this.logThrottle = new LogThrottle(clock);
     }
 
@@ -66,6 +79,7 @@ public final class ShareStateMachine implements CoordinatorMachine {
         if (stored != null && request.leaderEpoch() < stored.leaderEpoch()) {
             return refuseRead(ErrorCode.FENCED_LEADER_EPOCH);
         }
+        heap.require(stored == null ? NEW_STATE_BYTES : 0, false);
         long now = clock.millis();
         byte[] value = (stored == null ? created(partition, initialState(request.groupId(), partition), now) : stored)
                 .readIn(request.leaderEpoch())
@@ -125,15 +139,18 @@ public final class ShareStateMachine implements CoordinatorMachine {
         Set<UUID> deleted = new HashSet<>(request.deletedTopics());
         List<MachineRecord> records = tombstones(groupId, topic -> request.deleteAll() || deleted.contains(topic));
         long now = clock.millis();
+        long growth = 0;
         for (ShareOffsetsRequest.Reset reset : request.resets()) {
             PartitionId partition = new PartitionId(reset.topicId(), reset.partition());
             if (!isDeletedTopic.test(reset.topicId())) {
+                growth += partitions.containsKey(partition) ? 0 : NEW_STATE_BYTES;
                 Snapshot next = partitions
                         .getOrDefault(partition, created(partition, ShareState.UNSTARTED, now))
                         .resetTo(reset.startOffset());
                 records.add(new MachineRecord(key(groupId, partition), next.encode(now)));
             }
         }
+        heap.require(growth, false);
         return Outcome.ofMany(records, new ShareOffsetsResponse(ErrorCode.NONE.code(), List.of()));
     }
 
@@ -158,7 +175,9 @@ public final class ShareStateMachine implements CoordinatorMachine {
             ShareSnapshotKey key = ShareSnapshotKey.read(in, KEY_VERSION);
             Snapshot next = record.value() == null ? null : Snapshot.decode(record.value());
             Map<PartitionId, Snapshot> partitions = groups.computeIfAbsent(key.groupId(), id -> new LinkedHashMap<>());
-            partitions.compute(new PartitionId(key.topicId(), key.partition()), (partition, before) -> next);
+            PartitionId partition = new PartitionId(key.topicId(), key.partition());
+            heap.add(HeapSize.ofEntry(partition, next) - HeapSize.ofEntry(partition, partitions.get(partition)));
+            partitions.compute(partition, (same, before) -> next);
             if (partitions.isEmpty()) {
                 groups.remove(key.groupId());
             }
@@ -179,7 +198,13 @@ public final class ShareStateMachine implements CoordinatorMachine {
     /** Topics may have been deleted while the partition had no coordinator. */
     @Override
     public void loaded() {
+        heap.loaded();
         timers.execute(() -> forgetTopics(isDeletedTopic));
+    }
+
+    @Override
+    public void unloaded() {
+        heap.close();
     }
 
     @Override

@@ -4,6 +4,8 @@ import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.data.FetchSessions.Opened;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
@@ -41,7 +43,8 @@ class FetchSessionTest {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    private final FetchSessions sessions = new FetchSessions(SLOTS, cluster.loop, new SplittableRandom(1));
+    private final HeapBudget heap = TestBudgets.create(cluster.loop);
+    private final FetchSessions sessions = new FetchSessions(SLOTS, heap, cluster.loop, new SplittableRandom(1));
     private final TestClient client = new TestClient(cluster);
     private FetchHandler handler;
     private int leader;
@@ -278,7 +281,7 @@ class FetchSessionTest {
     @Test
     void aSessionOfAnEarlierProcessIsNotTakenForAnotherClients() {
         int before = newSession();
-        handler = handler(new FetchSessions(SLOTS, cluster.loop, new SplittableRandom(2)));
+        handler = handler(new FetchSessions(SLOTS, heap, cluster.loop, new SplittableRandom(2)));
         newSession();
         assertError(fetch(request(before, 1)), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
     }
@@ -306,6 +309,28 @@ class FetchSessionTest {
         FetchResponse response = fetch(request(0, 0, two(0, 0)));
         assertThat(response.sessionId()).isZero();
         assertThat(partitions(response)).containsExactly(0);
+    }
+
+    @Test
+    void withoutHeapAFetchIsAnsweredWithoutSessionUntilAnIdleOneGivesWay() {
+        int idle = newSession();
+        TestBudgets.fill(heap);
+        FetchResponse response = fetch(request(0, 0, two(0, 0)));
+        assertThat(response.sessionId()).isZero();
+        assertThat(partitions(response)).containsExactly(0);
+
+        cluster.loop.advance(120_500);
+        assertThat(fetch(request(0, 0, two(0, 0))).sessionId()).isPositive();
+        assertError(fetch(request(idle, 1)), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+    }
+
+    @Test
+    void aSessionThatOutgrowsTheHeapEndsAndFreesIt() {
+        int session = fetch(request(0, 0, two(0, 0))).sessionId();
+        long others = TestBudgets.exhaust(heap);
+        assertError(fetch(request(session, 1, two(0, 0))), ErrorCode.NONE);
+        assertError(fetch(request(session, 2, two(0, 1))), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(heap.usedBytes()).isEqualTo(others);
     }
 
     @Test

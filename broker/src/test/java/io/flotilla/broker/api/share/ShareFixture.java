@@ -8,6 +8,8 @@ import io.flotilla.broker.config.GroupConfig;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -63,6 +65,7 @@ abstract class ShareFixture {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
+    final HeapBudget heap = TestBudgets.create(cluster.loop);
     final MemoryStateStore store = new MemoryStateStore();
     final ShareMetrics metrics = ShareMetrics.in(new Metrics());
     final Map<String, String> config = new HashMap<>(Map.of("share.auto.offset.reset", "earliest"));
@@ -92,16 +95,19 @@ abstract class ShareFixture {
 
     ShareRequests broker(int id) {
         return brokers.computeIfAbsent(id, absent -> {
-            SharePartitions partitions = new SharePartitions(new ShareServices(
-                    store,
-                    group -> GroupConfig.of(config, new ConfigLayers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>()))
-                            .delivery(),
-                    this::refreshMetadata,
-                    (group, source, letters, topic, copy) -> writeDeadLetters(letters, topic),
-                    cluster.loop,
-                    cluster.loop,
-                    metrics,
-                    new LogThrottle(cluster.loop)));
+            SharePartitions partitions = new SharePartitions(
+                    new ShareServices(
+                            store,
+                            group -> GroupConfig.of(
+                                            config, new ConfigLayers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>()))
+                                    .delivery(),
+                            this::refreshMetadata,
+                            (group, source, letters, topic, copy) -> writeDeadLetters(letters, topic),
+                            cluster.loop,
+                            cluster.loop,
+                            metrics,
+                            new LogThrottle(cluster.loop)),
+                    heap);
             return new ShareRequests(
                     new FeatureGate(Feature.SHARE_GROUPS, 1, new Metadata(), id, 0, cluster.loop),
                     new Partitions(
@@ -109,7 +115,7 @@ abstract class ShareFixture {
                             cluster.broker(id).leaders(),
                             cluster.broker(id).replicas()),
                     partitions,
-                    new ShareSessions(MAX_SESSIONS, partitions::release));
+                    new ShareSessions(MAX_SESSIONS, heap, partitions::release));
         });
     }
 

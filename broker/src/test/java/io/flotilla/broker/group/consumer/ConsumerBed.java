@@ -16,6 +16,8 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.membership.TopicPartitions;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
@@ -46,6 +48,7 @@ final class ConsumerBed {
     static final int REBALANCE_MS = 20_000;
 
     final TestLoop loop = new TestLoop();
+    final HeapBudget heap = TestBudgets.create(loop);
     final TestMetadata metadata = new TestMetadata();
     final TopicInfo topic = metadata.addTopic("t", 4);
     /** Work for other threads; {@link #settle} runs it. */
@@ -92,7 +95,7 @@ final class ConsumerBed {
                 metadata::image,
                 background::add,
                 List.of(context -> new ConsumerGroups(context, ConsumerSettings.of(config))));
-        return new GroupMachine(GroupSettings.of(config), loop, random, timers, () -> 1 << 20, plugins);
+        return new GroupMachine(GroupSettings.of(config), loop, random, timers, () -> 1 << 20, heap, plugins);
     }
 
     void failOver() {

@@ -12,6 +12,7 @@ import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupPlugins;
 import io.flotilla.broker.group.classic.GroupSettings;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metrics.Metrics;
@@ -145,6 +146,7 @@ class ShareGroupReplayTest {
                 null,
                 timers,
                 () -> 1 << 20,
+                TestBudgets.create(loop),
                 plugins);
     }
 }

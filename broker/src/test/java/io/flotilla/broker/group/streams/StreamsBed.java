@@ -17,6 +17,8 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.group.streams.topology.Status;
 import io.flotilla.broker.group.streams.topology.Topologies;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataState;
@@ -67,6 +69,7 @@ final class StreamsBed {
     private static final Counter REBALANCES = new Metrics().counter("rebalances", "Assignments");
 
     final TestLoop loop = new TestLoop();
+    final HeapBudget heap = TestBudgets.create(loop);
 
     /** Where each changelog partition ends, as its leader says; negative if no leader answers. */
     long changelogEnd;
@@ -214,7 +217,7 @@ final class StreamsBed {
         return new MachineHost<>(
                 "offsets-0",
                 (term, timers, maxBatchBytes) ->
-                        new GroupMachine(settings, loop, random, timers, maxBatchBytes, plugins),
+                        new GroupMachine(settings, loop, random, timers, maxBatchBytes, heap, plugins),
                 loop);
     }
 

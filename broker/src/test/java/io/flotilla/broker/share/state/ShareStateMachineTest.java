@@ -6,6 +6,8 @@ import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestPartition;
+import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.ReadShareStateResponse;
@@ -42,6 +44,7 @@ class ShareStateMachineTest {
                     new StateRange(30, 30, DeliveryState.ARCHIVED, 1)));
 
     private final TestLoop loop = new TestLoop();
+    private final HeapBudget heap = TestBudgets.create(loop);
     private final Set<UUID> deletedTopics = new HashSet<>();
     private MachineHost<ShareStateMachine> host;
     private TestPartition log;
@@ -165,18 +168,36 @@ class ShareStateMachineTest {
                     compacted.addFirst(record);
                 }
             }
-            ShareStateMachine replayed = new ShareStateMachine(loop, null, deletedTopics::contains, topic -> 0);
+            ShareStateMachine replayed = new ShareStateMachine(loop, null, heap, deletedTopics::contains, topic -> 0);
             compacted.forEach(replayed::replay);
             assertThat(replayed.offsets(offsets().build()).response().positions())
                     .containsExactlyInAnyOrderElementsOf(positions());
         }
     }
 
+    @Test
+    void newStateNeedsHeapAndDeletedStateFreesIt() {
+        Snapshot first = read(1);
+        long others = TestBudgets.exhaust(heap);
+        assertThat(submit(machine -> machine.read(new ReadShareStateRequest(GROUP, TOPIC, 1, 1, true))))
+                .isCompletedExceptionally();
+        ShareOffsetsRequest reset = offsets()
+                .resets(List.of(new ShareOffsetsRequest.Reset(TOPIC, 1, 0)))
+                .build();
+        assertThat(submit(machine -> machine.offsets(reset))).isCompletedExceptionally();
+        assertThat(write(first.next(PROGRESS))).isEqualTo(ErrorCode.NONE);
+
+        failOver();
+        assertThat(heap.usedBytes()).isGreaterThan(others);
+        change(offsets().deleteAll(true));
+        assertThat(heap.usedBytes()).isEqualTo(others);
+    }
+
     private MachineHost<ShareStateMachine> newHost() {
         return new MachineHost<>(
                 "state",
                 (term, timers, maxBatchBytes) ->
-                        new ShareStateMachine(loop, timers, deletedTopics::contains, topic -> partitionCount),
+                        new ShareStateMachine(loop, timers, heap, deletedTopics::contains, topic -> partitionCount),
                 loop);
     }
 

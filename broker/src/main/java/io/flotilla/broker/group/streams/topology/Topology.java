@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.streams.topology;
 
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyValue;
 import io.flotilla.wire.message.StreamsGroupTopologyValue.CopartitionGroup;
@@ -18,12 +19,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The subtopologies of an application and the topics that connect them. Immutable. {@link TopologyRules} tells whether it is valid. */
-public final class Topology {
+public final class Topology implements HeapSize.Measured {
     private final StreamsGroupTopologyValue stored;
     private final SortedMap<String, Subtopology> byId = new TreeMap<>();
     private final SortedMap<String, String> readers = new TreeMap<>();
     private final SortedMap<String, TopicInfo> internalTopics = new TreeMap<>();
     private final SortedSet<String> topics = new TreeSet<>();
+    private final long heapBytes;
 
     public Topology(StreamsGroupTopologyValue stored) {
         this.stored = stored;
@@ -36,6 +38,13 @@ public final class Topology {
         }
         topics.addAll(readers.keySet());
         topics.addAll(internalTopics.keySet());
+        long entries = (long) byId.size() + readers.size() + internalTopics.size() + topics.size();
+        this.heapBytes = HeapSize.of(stored) + HeapSize.ENTRY * entries;
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
     }
 
     /** Takes a member's topology. The order of its subtopologies and of its topics' settings does not matter. */

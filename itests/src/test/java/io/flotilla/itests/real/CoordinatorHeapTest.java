@@ -1,0 +1,74 @@
+package io.flotilla.itests.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.testkit.FlotillaCluster;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+
+/** Kafka's clients meet a broker whose coordinators have room for one group and one transactional id. */
+class CoordinatorHeapTest {
+    private static final int PATIENT_MS = 30_000;
+    private static final int IMPATIENT_MS = 1_000;
+
+    @Test
+    void newGroupsAndIdsWaitWhileExistingOnesGoOn() throws ExecutionException, InterruptedException {
+        try (FlotillaCluster cluster = FlotillaCluster.builder()
+                        .brokers(1)
+                        .topic("t", 1)
+                        .property("group.coordinator.max.heap.bytes", "1500")
+                        .property("transaction.coordinator.max.heap.bytes", "1500")
+                        .start();
+                Admin admin = Admin.create(cluster.clientProperties())) {
+            String firstId = "a".repeat(1_000);
+            initTransactions(cluster, firstId, PATIENT_MS);
+            commit(admin, "first", PATIENT_MS).get();
+
+            assertThatThrownBy(commit(admin, "second", IMPATIENT_MS)::get).hasCauseInstanceOf(TimeoutException.class);
+            assertThatThrownBy(() -> initTransactions(cluster, "b".repeat(1_000), IMPATIENT_MS))
+                    .isInstanceOf(TimeoutException.class);
+            commit(admin, "first", PATIENT_MS).get();
+            initTransactions(cluster, firstId, PATIENT_MS);
+
+            KafkaFuture<Void> waiting = commit(admin, "second", PATIENT_MS);
+            admin.deleteConsumerGroups(List.of("first")).all().get();
+            waiting.get();
+            assertThat(admin.listConsumerGroupOffsets("second")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .hasSize(1);
+        }
+    }
+
+    private static KafkaFuture<Void> commit(Admin admin, String group, int timeoutMs) {
+        return admin.alterConsumerGroupOffsets(
+                        group,
+                        Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(0)),
+                        new AlterConsumerGroupOffsetsOptions().timeoutMs(timeoutMs))
+                .all();
+    }
+
+    private static void initTransactions(FlotillaCluster cluster, String id, int timeoutMs) {
+        Map<String, Object> properties = new HashMap<>(cluster.clientProperties());
+        properties.putAll(Map.of("transactional.id", id, "max.block.ms", timeoutMs));
+        var producer = new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer());
+        try {
+            producer.initTransactions();
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+    }
+}
