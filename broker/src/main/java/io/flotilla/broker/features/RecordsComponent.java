@@ -9,6 +9,7 @@ import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.OffsetForLeaderEpochHandler;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.ProduceHandler;
+import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
@@ -47,6 +48,11 @@ public final class RecordsComponent implements Component {
                         clock),
                 clock,
                 parts.environment().random().newGenerator());
+        WaitingFetches waiting = new WaitingFetches(new HeapBudget(
+                HeapBudget.shareOfHeap(8),
+                "Waiting fetches",
+                "Further ones end early, so idle consumers ask more often. More heap avoids that.",
+                clock));
         NearestReplica nearest = new NearestReplica(
                 config.nodeId(),
                 config.get(BrokerProperties.REPLICA_SELECTOR).equals(BrokerProperties.RACK_AWARE_SELECTOR));
@@ -59,6 +65,7 @@ public final class RecordsComponent implements Component {
                 new FetchHandler(
                         partitions,
                         sessions,
+                        waiting,
                         nearest,
                         config.get(BrokerProperties.FETCH_MAX_BYTES),
                         parts.quotas(),

@@ -1,6 +1,7 @@
 package io.flotilla.broker.features;
 
 import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.api.share.ListBlockedQueuesHandler;
 import io.flotilla.broker.api.share.ShareAcknowledgeHandler;
 import io.flotilla.broker.api.share.ShareFetchHandler;
@@ -64,7 +65,11 @@ public final class ShareComponent implements Component {
                 partitions,
                 sessions);
         this.handlers = List.of(
-                new ShareFetchHandler(requests, config.get(BrokerProperties.FETCH_MAX_BYTES), parts.quotas()),
+                new ShareFetchHandler(
+                        requests,
+                        new WaitingFetches(heap),
+                        config.get(BrokerProperties.FETCH_MAX_BYTES),
+                        parts.quotas()),
                 new ShareAcknowledgeHandler(requests),
                 new ListBlockedQueuesHandler(partitions, parts.metadata()));
         parts.metrics().gauge("flotilla_share_sessions", "Open share sessions").follow(sessions::size);

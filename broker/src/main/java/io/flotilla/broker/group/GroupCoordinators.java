@@ -2,6 +2,8 @@ package io.flotilla.broker.group;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.GroupProperties;
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
@@ -13,12 +15,18 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.Liveness;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /** The group coordinators of this broker, on the partitions of {@code __consumer_offsets}; keys are group ids. Thread-safe. */
 public final class GroupCoordinators extends Coordinators<GroupMachine> {
     /** The topic that holds groups and their offsets. */
     public static final String TOPIC = TopicNames.CONSUMER_OFFSETS;
+
+    /** The estimate for a member covers a request of this size. */
+    private static final int ORDINARY_REQUEST_BYTES = 1_000;
 
     private final GroupSettings settings;
     private final HeapBudget heap;
@@ -54,6 +62,24 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
                 GroupProperties.OFFSETS_REPLICATION_FACTOR,
                 GroupProperties.OFFSETS_SEGMENT_BYTES,
                 /* alwaysSynced= */ false);
+    }
+
+    /**
+     * Like {@link #submit}, for a request that may wait for a whole rebalance. Fails with COORDINATOR_NOT_AVAILABLE if the heap has no room
+     * for it.
+     *
+     * @param requestBytes the heap that the request takes beside what the group stores of it
+     */
+    public <R> CompletableFuture<R> submitWaiting(
+            String groupId, long requestBytes, Function<GroupMachine, Outcome<R>> command) {
+        long bytes = requestBytes - ORDINARY_REQUEST_BYTES;
+        if (bytes <= 0) {
+            return submit(groupId, command);
+        }
+        return heap.hasRoom(bytes, false)
+                ? heap.hold(bytes, submit(groupId, command))
+                : CompletableFuture.failedFuture(
+                        new CoordinatorException(ErrorCode.COORDINATOR_NOT_AVAILABLE, heap.reportRefusal()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.flotilla.broker.heap;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,16 @@ public final class HeapBudget {
     /** Counts bytes whether or not there is room, or frees them if they are negative. */
     public void add(long bytes) {
         inheritedBytes.accumulateAndGet(usedBytes.addAndGet(bytes), Math::min);
+    }
+
+    /** Counts bytes until some work completes, and returns that work. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The caller handles the work's failure.
+    public <R> CompletableFuture<R> hold(long bytes, CompletableFuture<R> work) {
+        if (!work.isDone()) {
+            add(bytes);
+            work.whenComplete((result, failure) -> add(-bytes));
+        }
+        return work;
     }
 
     /** Notes that stored state was loaded, which no limit can refuse. Its holders keep their reserve. */

@@ -4,6 +4,7 @@ import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.group.classic.GroupSettings;
+import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -22,6 +23,7 @@ public final class TestCoordinators {
     public final Leaders leaders = new Leaders();
     public final Set<Integer> dead = new LinkedHashSet<>();
     public final List<TestPartition> partitions = new ArrayList<>();
+    public final HeapBudget heap = TestBudgets.create(loop);
     public int topicRequests;
     public final GroupCoordinators groups;
 
@@ -41,7 +43,7 @@ public final class TestCoordinators {
                 new GroupSettings(6_000, 300_000, 100, 0, GroupBed.RETENTION_MS, GroupBed.CHECK_MS, 100);
         groups = new GroupCoordinators(
                 settings,
-                TestBudgets.create(loop),
+                heap,
                 GroupPlugins.NONE,
                 loop,
                 new SystemRandom(),

@@ -4,6 +4,7 @@ import io.flotilla.broker.api.data.FetchHandler;
 import io.flotilla.broker.api.data.FetchSessions;
 import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -94,6 +95,7 @@ public final class TestClient {
         return new FetchHandler(
                 partitions(cluster, broker),
                 new FetchSessions(10, TestBudgets.create(cluster.loop), cluster.loop, new SplittableRandom(1)),
+                new WaitingFetches(TestBudgets.create(cluster.loop)),
                 new NearestReplica(broker, rackAware),
                 MAX_FETCH_BYTES,
                 TestQuotas.NONE,

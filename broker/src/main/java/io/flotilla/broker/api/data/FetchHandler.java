@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
@@ -32,8 +33,11 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
     /** A consumer that would wait longer asks again. One that has gone away is not noticed while its fetch waits. */
     private static final int MOST_WAIT_MS = 60_000;
 
+    private static final int ELEMENT_BYTES = 64;
+
     private final Partitions partitions;
     private final FetchSessions sessions;
+    private final WaitingFetches waiting;
     private final NearestReplica nearest;
     private final int fetchMaxBytes;
     private final Quotas quotas;
@@ -43,12 +47,14 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
     public FetchHandler(
             Partitions partitions,
             FetchSessions sessions,
+            WaitingFetches waiting,
             NearestReplica nearest,
             int fetchMaxBytes,
             Quotas quotas,
             Clock clock) {
         this.partitions = partitions;
         this.sessions = sessions;
+        this.waiting = waiting;
         this.nearest = nearest;
         this.fetchMaxBytes = fetchMaxBytes;
         this.quotas = quotas;
@@ -81,20 +87,41 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                                             fetchMaxBytes,
                                             context.maxFetchBytes().getAsInt()))),
                     quotas.fetchBytes(context.principal(), context.clientId()));
-            Fetch.Limits limits = new Fetch.Limits(
-                    Math.min(request.minBytes(), maxBytes),
-                    maxBytes,
-                    Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs(),
-                    readCommitted,
-                    context.maxFetchBytes());
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
-            return new Fetch(
-                            context.loop(), partitions, context.permissions(), wanted, nearer, limits, clock.nanoTime())
-                    .run(context.apiVersion())
-                    .thenApply(answers -> respond(context, opened, wanted, answers));
+            int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
+            return waiting.run(wanted.size(), heapBytes(request), maxWaitMs, waitMs -> {
+                Fetch.Limits limits = new Fetch.Limits(
+                        Math.min(request.minBytes(), maxBytes),
+                        maxBytes,
+                        waitMs,
+                        readCommitted,
+                        context.maxFetchBytes());
+                return new Fetch(
+                                context.loop(),
+                                partitions,
+                                context.permissions(),
+                                wanted,
+                                nearer,
+                                limits,
+                                clock.nanoTime())
+                        .run(context.apiVersion())
+                        .thenApply(answers -> respond(context, opened, wanted, answers));
+            });
         }
         ErrorCode refused = ((FetchSessions.Opened.Refused) found).error();
         return CompletableFuture.completedFuture(error(context, request, refused, null));
+    }
+
+    /** Estimates the heap that a request takes, with less work than {@link HeapSize#of} for its partitions. */
+    private static long heapBytes(FetchRequest request) {
+        long bytes = HeapSize.of(request.rackId())
+                + HeapSize.of(request.clusterId())
+                + HeapSize.of(request.forgottenTopicsData());
+        for (FetchRequest.Topic topic : request.topics()) {
+            bytes += HeapSize.of(topic.topic())
+                    + ELEMENT_BYTES * (1L + topic.partitions().size());
+        }
+        return bytes;
     }
 
     private FetchResponse respond(

@@ -3,6 +3,7 @@ package io.flotilla.broker.api.group;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.classic.SyncCommand;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -48,7 +49,7 @@ public final class SyncGroupHandler implements Handler<SyncGroupRequest, SyncGro
                 request.protocolName(),
                 assignments);
         return GroupCalls.reply(
-                coordinators.submit(request.groupId(), machine -> machine.sync(command)),
+                coordinators.submitWaiting(request.groupId(), HeapSize.of(request), machine -> machine.sync(command)),
                 result -> SyncGroupResponse.builder()
                         .errorCode(result.error().code())
                         .protocolType(result.protocolType())

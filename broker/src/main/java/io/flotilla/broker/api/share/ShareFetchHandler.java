@@ -1,7 +1,9 @@
 package io.flotilla.broker.api.share;
 
+import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.api.share.ShareSessions.Member;
 import io.flotilla.broker.api.share.ShareSessions.Session;
+import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.replica.Replica;
@@ -33,12 +35,14 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
     private static final byte RECORD_LIMIT = 1;
 
     private final ShareRequests requests;
+    private final WaitingFetches waiting;
     private final int fetchMaxBytes;
     private final Quotas quotas;
 
     /** {@code fetchMaxBytes} limits one response, save that one batch may exceed it. */
-    public ShareFetchHandler(ShareRequests requests, int fetchMaxBytes, Quotas quotas) {
+    public ShareFetchHandler(ShareRequests requests, WaitingFetches waiting, int fetchMaxBytes, Quotas quotas) {
         this.requests = requests;
+        this.waiting = waiting;
         this.fetchMaxBytes = fetchMaxBytes;
         this.quotas = quotas;
     }
@@ -78,8 +82,12 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
         if (request.isRenewAck()) {
             return acknowledged.thenApply(results -> respond(context, request, member, results, Map.of()));
         }
-        return new ShareFetch(context, requests, session, limits(context, request))
-                .run(acknowledged)
+        return waiting.run(
+                        session.partitions().size(),
+                        HeapSize.of(request),
+                        waitMs(context, request),
+                        waitMs -> new ShareFetch(context, requests, session, limits(context, request, waitMs))
+                                .run(acknowledged))
                 .thenApply(outcomes -> respond(context, request, member, acknowledged.join(), outcomes));
     }
 
@@ -105,14 +113,16 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
     }
 
     /** A client that finds no free session asks again at once, so it gets that answer only after its wait. */
-    private static CompletableFuture<ShareFetchResponse> refuse(
+    private CompletableFuture<ShareFetchResponse> refuse(
             RequestContext context, ShareFetchRequest request, ApiException refusal) {
         if (refusal.error() != ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
             throw refusal;
         }
-        CompletableFuture<ShareFetchResponse> later = new CompletableFuture<>();
-        context.loop().schedule(() -> later.completeExceptionally(refusal), waitMs(context, request));
-        return later;
+        return waiting.run(0, HeapSize.of(request), waitMs(context, request), waitMs -> {
+            CompletableFuture<ShareFetchResponse> later = new CompletableFuture<>();
+            context.loop().schedule(() -> later.completeExceptionally(refusal), waitMs);
+            return later;
+        });
     }
 
     private void verifyAdded(RequestContext context, Session session) {
@@ -125,7 +135,7 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
         }
     }
 
-    private ShareFetch.Limits limits(RequestContext context, ShareFetchRequest request) {
+    private ShareFetch.Limits limits(RequestContext context, ShareFetchRequest request, int waitMs) {
         // A client over its quota gets no records, only the time to pause.
         int maxBytes = Math.min(
                 Math.max(
@@ -139,7 +149,7 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
                 request.shareAcquireMode() == RECORD_LIMIT,
                 Math.min(request.minBytes(), maxBytes),
                 maxBytes,
-                waitMs(context, request));
+                waitMs);
     }
 
     private static int waitMs(RequestContext context, ShareFetchRequest request) {

@@ -64,6 +64,7 @@ class FetchSessionTest {
         return new FetchHandler(
                 TestClient.partitions(cluster, leader),
                 ofProcess,
+                new WaitingFetches(heap),
                 new NearestReplica(leader, true),
                 MAX_BYTES,
                 quotas,
@@ -330,6 +331,31 @@ class FetchSessionTest {
         long others = TestBudgets.exhaust(heap);
         assertError(fetch(request(session, 1, two(0, 0))), ErrorCode.NONE);
         assertError(fetch(request(session, 2, two(0, 1))), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(heap.usedBytes()).isEqualTo(others);
+    }
+
+    @Test
+    void aWaitingFetchTakesHeapAndEndsEarlyIfThereIsNone() {
+        FetchRequest idle =
+                request(0, -1, two(0, 0, 1)).minBytes(1).maxWaitMs(1000).build();
+        CompletableFuture<FetchResponse> first = client.ask(handler, LATEST, idle);
+        assertThat(heap.usedBytes()).isPositive();
+
+        long others = TestBudgets.exhaust(heap);
+        CompletableFuture<FetchResponse> second = client.ask(handler, LATEST, idle);
+        assertThat(second).isNotDone();
+        cluster.loop.advance(WaitingFetches.SHORT_WAIT_MS);
+        assertThat(second).isDone();
+        assertThat(first).isNotDone();
+        FetchRequest large = request(0, -1, two(0, new int[1_000]))
+                .minBytes(1)
+                .maxWaitMs(1000)
+                .build();
+        assertThat(client.ask(handler, LATEST, large))
+                .as("a large one does not wait at all")
+                .isDone();
+
+        cluster.loop.advance(1000);
         assertThat(heap.usedBytes()).isEqualTo(others);
     }
 

@@ -4,6 +4,7 @@ import static io.flotilla.broker.replica.TestMetadata.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.config.GroupConfig;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
@@ -223,7 +224,10 @@ abstract class ShareFixture {
         }
 
         CompletableFuture<ShareFetchResponse> send(ShareFetchRequest.Builder request) {
-            return client.ask(new ShareFetchHandler(broker, 1 << 20, TestQuotas.NONE), 2, request.build());
+            return client.ask(
+                    new ShareFetchHandler(broker, new WaitingFetches(heap), 1 << 20, TestQuotas.NONE),
+                    2,
+                    request.build());
         }
 
         /** Fetches, and waits for the answer. */

@@ -23,6 +23,16 @@ class ShareHeapTest extends ShareFixture {
     }
 
     @Test
+    void withoutHeapAFetchEndsEarly() {
+        Member member = new Member();
+        assertThat(member.fetch()).isEmpty();
+        TestBudgets.exhaust(heap);
+        var answer = member.send(member.request().maxWaitMs(10_000));
+        cluster.loop.advance(100);
+        assertThat(ranges(answer)).isEmpty();
+    }
+
+    @Test
     void aSharePartitionWaitsForRoomAndFreesItWhenIdle() {
         produce(1);
         long others = TestBudgets.LIMIT - 1_000; // Leaves room for a session, but not for a partition.
