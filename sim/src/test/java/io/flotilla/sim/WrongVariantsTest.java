@@ -56,7 +56,7 @@ class WrongVariantsTest {
     /** A change in timing may need other seeds; {@code -Dflotilla.sim.variants=NAME} finds one. */
     @ParameterizedTest
     @CsvSource({
-        "PRODUCERS_KEPT_AT_PROMOTION, 1, of standby-writer with DUPLICATE_SEQUENCE_NUMBER",
+        "PRODUCERS_KEPT_AT_PROMOTION, 1, refuses sequence 0 of standby-writer",
         "TRUNCATION_FOLLOWED, 28, before and after a truncation"
     })
     void isCaughtWithTwoClusters(WrongVariant wrong, long seed, String finding) {
