@@ -20,9 +20,12 @@ public final class Tail {
     /** Past this all tails of the directory hold only what is not durable: many stalled partitions would take all memory. */
     static final long MAX_SHARED_BYTES = 256L << 20;
 
+    /** Each chunk counts this much more against the directory's limits. It takes 100 bytes of heap, so tiny batches would fill the heap first. */
+    private static final int CHUNK_OVERHEAD_BYTES = 512;
+
     private static final int INITIAL_CHUNKS = 4;
 
-    /** Bytes held by all tails of the directory. */
+    /** Bytes held by all tails of the directory, with the overhead of their chunks. */
     private final AtomicLong shared;
 
     private TailChunk[] ring = new TailChunk[INITIAL_CHUNKS];
@@ -83,7 +86,7 @@ public final class Tail {
             head = 0;
         }
         ring[(head + size++) % ring.length] = chunk;
-        count(chunk.size());
+        count(chunk, 1);
     }
 
     /**
@@ -117,7 +120,7 @@ public final class Tail {
             TailChunk chunk = ring[last];
             ring[last] = null;
             size--;
-            count(-chunk.size());
+            count(chunk, -1);
             if (chunk.firstIndex() < index) {
                 add(headOf(chunk, index));
             }
@@ -172,13 +175,13 @@ public final class Tail {
         ring[head] = null;
         head = (head + 1) % ring.length;
         size--;
-        count(-chunk.size());
+        count(chunk, -1);
         chunk.bytes().release();
     }
 
-    private void count(int change) {
-        bytes += change;
-        shared.addAndGet(change);
+    private void count(TailChunk chunk, long sign) {
+        bytes += sign * chunk.size();
+        shared.addAndGet(sign * (chunk.size() + CHUNK_OVERHEAD_BYTES));
     }
 
     private TailChunk get(int number) {

@@ -2,6 +2,7 @@ package io.flotilla.log.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -20,5 +21,21 @@ class TailTest {
         shared.addAndGet(Tail.MAX_SHARED_BYTES);
         tail.trim(2, 0, 0);
         assertThat(tail.firstIndex()).isEqualTo(3);
+    }
+
+    @Test
+    void tinyBatchesReachTheDirectorysLimitBeforeTheyFillTheHeap() {
+        AtomicLong shared = new AtomicLong();
+        Tail tail = new Tail(shared);
+        ByteBuf batch = Unpooled.wrappedBuffer(new byte[68]);
+        long index = 0;
+        while (shared.get() <= Tail.MAX_SHARED_BYTES) {
+            index++;
+            tail.add(null, index * 68, batch.retain(), index, index, 1);
+        }
+        assertThat(index).as("chunks").isLessThan(500_000);
+
+        tail.clear();
+        assertThat(shared).hasValue(0);
     }
 }
