@@ -89,27 +89,41 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                     quotas.fetchBytes(context.principal(), context.clientId()));
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
             int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
-            return waiting.run(wanted.size(), heapBytes(request), maxWaitMs, waitMs -> {
-                Fetch.Limits limits = new Fetch.Limits(
-                        Math.min(request.minBytes(), maxBytes),
-                        maxBytes,
-                        waitMs,
-                        readCommitted,
-                        context.maxFetchBytes());
-                return new Fetch(
-                                context.loop(),
-                                partitions,
-                                context.permissions(),
-                                wanted,
-                                nearer,
-                                limits,
-                                clock.nanoTime())
-                        .run(context.apiVersion())
-                        .thenApply(answers -> respond(context, opened, wanted, answers));
-            });
+            CompletableFuture<FetchResponse> response =
+                    waiting.tryRun(wanted.size(), heapBytes(request), maxWaitMs, waitMs -> {
+                        Fetch.Limits limits = new Fetch.Limits(
+                                Math.min(request.minBytes(), maxBytes),
+                                maxBytes,
+                                waitMs,
+                                readCommitted,
+                                context.maxFetchBytes());
+                        return new Fetch(
+                                        context.loop(),
+                                        partitions,
+                                        context.permissions(),
+                                        wanted,
+                                        nearer,
+                                        limits,
+                                        clock.nanoTime())
+                                .run(context.apiVersion())
+                                .thenApply(answers -> respond(context, opened, wanted, answers));
+                    });
+            return response != null ? response : CompletableFuture.completedFuture(throttled(opened));
         }
         ErrorCode refused = ((FetchSessions.Opened.Refused) found).error();
         return CompletableFuture.completedFuture(error(context, request, refused, null));
+    }
+
+    /** Kafka's response to a throttled fetch: no partitions, and no new session. The consumer pauses and fetches again. */
+    private FetchResponse throttled(FetchSessions.Opened.Session opened) {
+        sessions.close(opened.session());
+        if (!opened.incremental()) {
+            sessions.remove(opened.session());
+        }
+        return FetchResponse.builder()
+                .throttleTimeMs(WaitingFetches.SHORT_WAIT_MS)
+                .sessionId(opened.incremental() ? opened.responseId() : FetchSessions.NO_SESSION)
+                .build();
     }
 
     /** Estimates the heap that a request takes, with less work than {@link HeapSize#of} for its partitions. */

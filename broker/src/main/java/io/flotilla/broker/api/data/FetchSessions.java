@@ -149,7 +149,7 @@ public final class FetchSessions {
         return true;
     }
 
-    private void remove(FetchSession session) {
+    void remove(FetchSession session) {
         sessions.remove(session.id(), session);
         session.release(heap);
     }

@@ -20,6 +20,7 @@ import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -61,10 +62,14 @@ class FetchSessionTest {
     }
 
     private FetchHandler handler(FetchSessions ofProcess, Quotas quotas) {
+        return handler(ofProcess, quotas, heap);
+    }
+
+    private FetchHandler handler(FetchSessions ofProcess, Quotas quotas, HeapBudget ofFetches) {
         return new FetchHandler(
                 TestClient.partitions(cluster, leader),
                 ofProcess,
-                new WaitingFetches(heap),
+                new WaitingFetches(ofFetches),
                 new NearestReplica(leader, true),
                 MAX_BYTES,
                 quotas,
@@ -357,6 +362,53 @@ class FetchSessionTest {
 
         cluster.loop.advance(1000);
         assertThat(heap.usedBytes()).isEqualTo(others);
+    }
+
+    @Test
+    void withoutHeapOnlyAFewLargeFetchesRunAndTheOthersAreThrottled() {
+        String wide = "wide";
+        int[] all = IntStream.range(0, 40).toArray();
+        cluster.createTopic(wide, all.length, Map.of("follower.read", "linearizable"));
+        FetchRequest.Topic topic = FetchRequest.Topic.builder()
+                .topicId(TestCluster.topicId(wide))
+                .partitions(two(0, all).partitions())
+                .build();
+        CompletableFuture<FetchResponse> opening =
+                client.ask(handler, LATEST, request(0, 0, topic).build());
+        cluster.await(opening::isDone);
+        int session = opening.join().sessionId();
+
+        // The sessions keep their room.
+        HeapBudget ofFetches = TestBudgets.create(cluster.loop);
+        TestBudgets.exhaust(ofFetches);
+        handler = handler(sessions, TestQuotas.NONE, ofFetches);
+        // All arrive before the quorum confirms the first.
+        List<CompletableFuture<FetchResponse>> running = new ArrayList<>();
+        for (int i = 0; i < WaitingFetches.MAX_RUNNING_WITHOUT_ROOM; i++) {
+            running.add(client.start(handler, LATEST, request(0, -1, topic).build()));
+        }
+        var full = client.start(handler, LATEST, request(0, 0, topic).build());
+        var incremental = client.start(handler, LATEST, request(session, 1).build());
+        var small = client.start(handler, LATEST, request(0, -1, two(0, 0)).build());
+        cluster.await(() -> small.isDone() && running.stream().allMatch(CompletableFuture::isDone));
+
+        assertThat(running)
+                .allSatisfy(answer -> assertThat(partitions(answer.join())).hasSize(all.length));
+        assertThat(partitions(small.join())).containsExactly(0);
+        assertThat(List.of(full.join(), incremental.join())).allSatisfy(response -> {
+            assertError(response, ErrorCode.NONE);
+            assertThat(response.responses()).isEmpty();
+            assertThat(response.throttleTimeMs()).isPositive();
+        });
+        assertThat(full.join().sessionId()).isZero();
+        assertThat(incremental.join().sessionId()).isEqualTo(session);
+        assertThat(sessions.size()).isOne();
+
+        cluster.produce(wide, leader, Batches.of("a"));
+        CompletableFuture<FetchResponse> later =
+                client.ask(handler, LATEST, request(session, 2).build());
+        cluster.await(later::isDone);
+        assertThat(partitions(later.join())).containsExactly(0);
     }
 
     @Test
