@@ -25,6 +25,7 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
 import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.HeapShare;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
@@ -58,7 +59,7 @@ public final class GroupComponent implements Component {
         this.types = groupTypes();
         this.heap = new HeapBudget(
                 Objects.requireNonNullElse(
-                        parts.config().get(GroupProperties.MAX_HEAP_BYTES), HeapBudget.shareOfHeap(4)),
+                        parts.config().get(GroupProperties.MAX_HEAP_BYTES), HeapShare.GROUPS.bytes()),
                 "Groups and their offsets",
                 "New groups must wait. Delete unused groups, or raise the heap or "
                         + GroupProperties.MAX_HEAP_BYTES.name() + ".",

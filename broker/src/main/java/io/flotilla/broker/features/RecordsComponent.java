@@ -16,6 +16,7 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.HeapShare;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
@@ -42,14 +43,14 @@ public final class RecordsComponent implements Component {
         FetchSessions sessions = new FetchSessions(
                 config.get(BrokerProperties.FETCH_SESSION_SLOTS),
                 new HeapBudget(
-                        HeapBudget.shareOfHeap(16),
+                        HeapShare.FETCH_SESSIONS.bytes(),
                         "Fetch sessions",
                         "Further consumers name all their partitions in each fetch, which costs CPU. More heap avoids that.",
                         clock),
                 clock,
                 parts.environment().random().newGenerator());
         WaitingFetches waiting = new WaitingFetches(new HeapBudget(
-                HeapBudget.shareOfHeap(8),
+                HeapShare.WAITING_FETCHES.bytes(),
                 "Waiting fetches",
                 "Further ones end early, so idle consumers ask more often. More heap avoids that.",
                 clock));

@@ -15,6 +15,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.HeapShare;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.request.Handler;
@@ -37,7 +38,7 @@ public final class ShareComponent implements Component {
         Clock clock = parts.environment().clock();
         GroupConfigs configs = new GroupConfigs(config);
         HeapBudget heap = new HeapBudget(
-                HeapBudget.shareOfHeap(8),
+                HeapShare.SHARE_SESSIONS.bytes(),
                 "Share sessions and share partitions",
                 "Further share consumers wait. Stop those that are not needed, or give the broker more heap.",
                 clock);

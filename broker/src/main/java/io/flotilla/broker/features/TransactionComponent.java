@@ -23,6 +23,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.heap.HeapShare;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.model.PartitionId;
@@ -110,7 +111,7 @@ public final class TransactionComponent implements Component {
     private static HeapBudget heapBudget(BrokerParts parts) {
         HeapBudget heap = new HeapBudget(
                 Objects.requireNonNullElse(
-                        parts.config().get(TransactionProperties.MAX_HEAP_BYTES), HeapBudget.shareOfHeap(8)),
+                        parts.config().get(TransactionProperties.MAX_HEAP_BYTES), HeapShare.TRANSACTIONAL_IDS.bytes()),
                 "Transactional ids",
                 "New ids must wait. Reuse ids, lower " + TransactionProperties.ID_EXPIRATION_MS.name()
                         + ", or raise the heap or " + TransactionProperties.MAX_HEAP_BYTES.name() + ".",

@@ -34,11 +34,6 @@ public final class HeapBudget {
         this.logThrottle = new LogThrottle(clock);
     }
 
-    /** Returns one part in {@code parts} of the JVM's heap, in bytes. */
-    public static long shareOfHeap(int parts) {
-        return Runtime.getRuntime().maxMemory() / parts;
-    }
-
     /** Returns whether a new or existing holder may grow by so many bytes. It may always stay as it is or shrink. */
     public boolean hasRoom(long bytes, boolean isNew) {
         long reserve = isNew ? 0 : Math.max(0, inheritedBytes.get() - limitBytes) + limitBytes / RESERVE_SHARE;

@@ -25,6 +25,21 @@ class HeapBudgetTest {
     }
 
     @Test
+    void fullDefaultBudgetsAndTheirReservesTakeLessThanHalfOfTheHeap() {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        long step = heapBytes / 10_000;
+        long total = 0;
+        for (HeapShare share : HeapShare.values()) {
+            HeapBudget full = new HeapBudget(share.bytes(), "Holders", "", new TestLoop());
+            while (full.hasRoom(step, false)) {
+                full.add(step);
+            }
+            total += full.usedBytes();
+        }
+        assertThat(total).isPositive().isLessThan(heapBytes / 2);
+    }
+
+    @Test
     void loadedStateAboveTheLimitKeepsItsReserveUntilItShrinks() {
         budget.add(3_000);
         budget.loaded();

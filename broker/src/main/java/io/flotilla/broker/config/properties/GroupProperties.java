@@ -63,7 +63,7 @@ public final class GroupProperties {
             .range(1024, Long.MAX_VALUE)
             .doc(
                     "Estimated heap for the groups that a broker coordinates, with their members and offsets, in bytes. Past it, new groups"
-                            + " must wait, and existing ones may grow by a quarter more. Unset: a quarter of the heap. Kafka has no such limit.");
+                            + " must wait, and existing ones may grow by a quarter more. Unset: an eighth of the heap. Kafka has no such limit.");
 
     public static final Property<Integer> STREAMS_MAX_SIZE = Property.integer("group.streams.max.size")
             .range(1, INT_MAX)

@@ -15,7 +15,7 @@ public final class TransactionProperties {
             .range(1024, Long.MAX_VALUE)
             .doc(
                     "Estimated heap for the transactional ids that a broker coordinates, in bytes. Past it, new ids must wait, and the"
-                            + " transactions of existing ones may take a quarter more. Unset: an eighth of the heap. Kafka has no such limit.");
+                            + " transactions of existing ones may take a quarter more. Unset: a sixteenth of the heap. Kafka has no such limit.");
 
     public static final Property<Integer> TIMEOUT_CHECK_INTERVAL_MS = Property.integer(
                     "transaction.abort.timed.out.transaction.cleanup.interval.ms")
