@@ -98,9 +98,13 @@ public final class BatchSelection {
         }
     }
 
-    /** Copies what was taken into one buffer if it consists of many small slices. */
-    void defragment(ByteBufAllocator allocator) {
-        if (LogReader.isFragmented(slices.size(), bytes())) {
+    /**
+     * Copies what was taken into one buffer if it consists of many small slices, or keeps a much larger buffer from being freed.
+     *
+     * @param sourceBytes size of the buffer that the slices are of
+     */
+    void defragment(ByteBufAllocator allocator, int sourceBytes) {
+        if (LogReader.isFragmented(slices.size(), bytes()) || (!slices.isEmpty() && bytes() < sourceBytes / 2)) {
             ByteBuf joined = allocator.directBuffer(bytes());
             slices.forEach(joined::writeBytes);
             release();

@@ -22,6 +22,8 @@ final class CopiedRead {
     private long index;
     private long least = LEAST_READ_BYTES;
     private boolean fromDisk;
+    /** Size of the last piece, the only one that batches are taken from. */
+    private int pieceBytes;
 
     CopiedRead(FileHandle file, FileRange range, LogReader.Request request, ByteBufAllocator allocator) {
         this.file = file;
@@ -51,7 +53,7 @@ final class CopiedRead {
                     return FileRead.damaged(range, position, problem);
                 }
             }
-            selection.defragment(allocator);
+            selection.defragment(allocator, pieceBytes);
             whole = true;
         } finally {
             if (!whole) {
@@ -68,6 +70,7 @@ final class CopiedRead {
         long wanted = Math.max(least, request.maxBytes());
         int length = (int) Math.min(wanted, range.end() - position);
         fromDisk |= file.prefetch(position, length);
+        pieceBytes = length;
         ByteBuf piece = allocator.directBuffer(length);
         try {
             ByteBuffer target = piece.nioBuffer(0, length);

@@ -31,6 +31,34 @@ class LogReaderTest {
     private static final int MOST_OPEN = 100;
 
     @Test
+    void aSmallReadDoesNotKeepTheBufferThatItWasReadInto(@TempDir Path directory) throws IOException {
+        FileSystem files = new JdkFileSystem();
+        ByteBuf batch = Batches.records(Compression.NONE, 100, 1);
+        int size = batch.readableBytes();
+        RecordBatch view = new RecordBatch().wrap(batch, 0);
+        view.setPartitionLeaderEpoch(1);
+        try (FileHandle file = files.open(SegmentFiles.log(directory, 0), FileSystem.Access.WRITE)) {
+            for (int i = 0; i < 100; i++) {
+                view.setBaseOffset(i);
+                file.write(new ByteBuffer[] {batch.nioBuffer()}, 1, (long) i * size);
+            }
+        }
+        batch.release();
+        PatchedFiles patched = new PatchedFiles(files);
+        UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+        LogReader reader = new LogReader(files, patched, allocator, new IndexLookup(patched, 4096));
+        LogReader.Request request = new LogReader.Request(
+                0, 0, 1, 100, size, true, Selection.Content.BATCHES, List.of(new TermStart(1, 1, 0)), FileRanges.NONE);
+
+        ReadResult.Batches read =
+                (ReadResult.Batches) reader.read(new FileRange(directory, 0, 0, 100L * size, true), request)
+                        .result();
+        assertThat(read.bytes().readableBytes()).isEqualTo(size);
+        assertThat(allocator.metric().usedDirectMemory()).isEqualTo(size);
+        read.bytes().release();
+    }
+
+    @Test
     @Tag("full")
     void manySegmentsAreReadWithFewOpenFiles(@TempDir Path directory) throws IOException {
         FileSystem real = new JdkFileSystem();
