@@ -3,6 +3,7 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * One fetch under way: looks what is there; if that is too little, waits until more is committed or time is up, and looks
@@ -35,6 +35,8 @@ final class Fetch {
     private int bytes;
     /** The limit of the answer, lowered whenever the broker is found short of memory. */
     private int maxBytes;
+    /** The part of {@link #bytes} that counts against the broker's memory already. */
+    private int heldBytes;
 
     /**
      * How much to wait for and to return.
@@ -45,7 +47,7 @@ final class Fetch {
      * @param readCommitted whether to stop at the last stable offset
      * @param memory the most bytes that the broker has memory for now
      */
-    record Limits(int minBytes, int maxBytes, int maxWaitMs, boolean readCommitted, IntSupplier memory) {}
+    record Limits(int minBytes, int maxBytes, int maxWaitMs, boolean readCommitted, FetchMemory memory) {}
 
     /**
      * @param wanted what to fetch, in the order it is to be served
@@ -134,7 +136,6 @@ final class Fetch {
     private void lookAgain() {
         waiting = false;
         onTheirLoops(FetchPart::stopWaiting);
-        bytes = 0;
         shrink();
         look(0);
     }
@@ -157,31 +158,51 @@ final class Fetch {
             if (room > 0 && part.hasRecords() || part.mayRedirect(nearer)) {
                 CompletableFuture<ReadResult> read = part.read(nearer, room, bytes == 0);
                 if (!read.isDone()) {
-                    int next = i + 1;
+                    int number = i;
                     read.whenComplete((result, failure) -> FetchPart.on(
-                            loop,
-                            () -> Steps.take(done, () -> {
-                                bytes += part.take(result, failure);
-                                readFrom(next);
-                            })));
+                            loop, () -> Steps.take(done, () -> readOn(number, part.take(result, failure)))));
                     return;
                 }
                 read.whenComplete((result, failure) -> bytes += part.take(result, failure));
             }
         }
-        if (shrink() && bytes > maxBytes) {
+        if (shrink() && bytes - heldBytes > maxBytes) {
             // Fetches that wake together have all read before the first response counts against the memory.
-            parts.forEach(FetchPart::reset);
-            bytes = 0;
+            dropRecords();
             readFrom(0);
         } else if (timeUp || bytes >= Math.min(limits.minBytes(), maxBytes) || isUrgent()) {
             finish();
         } else {
             // They are read again with what has come: until then nobody is to pay for them with memory.
-            parts.forEach(FetchPart::reset);
+            dropRecords();
             waiting = true;
             Runnable wake = this::wake;
             onTheirLoops(part -> part.await(loop, deadlineNanos, wake));
+        }
+    }
+
+    /** Goes on after a read of so many bytes that took a while. It counts at once, because other fetches read meanwhile. */
+    private void readOn(int number, int read) {
+        FetchPart part = parts.get(number);
+        if (shrink() && (long) bytes + read > maxBytes) {
+            part.reset();
+            readFrom(number);
+            return;
+        }
+        bytes += read;
+        if (!part.isInFiles()) {
+            heldBytes += read;
+            limits.memory().hold(read);
+        }
+        readFrom(number + 1);
+    }
+
+    private void dropRecords() {
+        parts.forEach(FetchPart::reset);
+        bytes = 0;
+        if (heldBytes > 0) {
+            limits.memory().hold(-heldBytes);
+            heldBytes = 0;
         }
     }
 

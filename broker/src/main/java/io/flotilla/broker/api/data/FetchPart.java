@@ -5,6 +5,7 @@ import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.model.ReadResult;
@@ -137,6 +138,11 @@ final class FetchPart {
     /** Whether no waiting would make the answer longer. */
     boolean isFull() {
         return full;
+    }
+
+    /** Whether the records that were read take no memory. */
+    boolean isInFiles() {
+        return FileBytes.areIn(records);
     }
 
     private long offset() {

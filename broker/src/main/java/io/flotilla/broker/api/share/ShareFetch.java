@@ -171,7 +171,7 @@ final class ShareFetch {
         if (outcome instanceof Acquired.Records records) {
             count += records.count();
             bytes += records.batches().readableBytes();
-            // Locked records cannot be read again with a lower limit, as a Fetch does, so they count at once.
+            // Locked records cannot be read again with a lower limit, so they count at once.
             memory.hold(
                     FileBytes.areIn(records.batches()) ? 0 : records.batches().readableBytes());
         }

@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
@@ -155,6 +156,46 @@ class WaitingFetchTest extends FetchFixture {
         }
         consumers.run();
         assertThat(answers).map(answer -> records(only(answer)).size()).containsExactly(3, 1, 1, 1);
+    }
+
+    @Test
+    void aFetchCountsItsRecordsAsItReadsAndStopsWhenMemoryIsShort() {
+        List<String> names = List.of("first", "second", "third");
+        for (String name : names) {
+            cluster.createTopic(name, 1);
+            cluster.produce(name, leader, Batches.of("x".repeat(1_000)));
+        }
+        int[] held = {0};
+        TestClient consumer = new TestClient(cluster, new TestLoop());
+        consumer.setFetchMemory(new FetchMemory() {
+            @Override
+            public int getAsInt() {
+                return held[0] < 2_000 ? Integer.MAX_VALUE : 1;
+            }
+
+            @Override
+            public void hold(int bytes) {
+                held[0] += bytes;
+            }
+        });
+
+        FetchRequest waits = request(topic("first", from(0)))
+                .minBytes(5_000)
+                .maxWaitMs(60_000)
+                .build();
+        CompletableFuture<FetchResponse> waiting = consumer.ask(handler, LATEST, waits);
+        assertThat(waiting).isNotDone();
+        assertThat(held[0]).as("a waiting fetch holds nothing").isZero();
+
+        FetchRequest all = request(
+                        names.stream().map(name -> topic(name, from(0))).toArray(FetchRequest.Topic[]::new))
+                .build();
+        assertThat(consumer.ask(handler, LATEST, all).join().responses())
+                .map(topic -> records(topic.partitions().get(0)).size())
+                .containsExactly(1, 1, 0);
+        cluster.produce("first", leader, Batches.of("x".repeat(5_000)));
+        consumer.run();
+        assertThat(waiting).isDone();
     }
 
     @Test
