@@ -25,6 +25,7 @@ public final class Dispatcher {
     private final Clock clock;
     private final RequestBudget budget;
     private final UnsentResponses unsent;
+    private final ClientBacklogs backlogs;
     private final LargeRequests largeRequests;
     private final AtomicLong connections = new AtomicLong();
 
@@ -61,6 +62,7 @@ public final class Dispatcher {
         this.clock = clock;
         this.budget = new RequestBudget(limits.maxBytes());
         this.unsent = new UnsentResponses(limits.maxBytes() / 2);
+        this.backlogs = new ClientBacklogs(limits.maxUnreadBytes(), clock);
         this.largeRequests = new LargeRequests(this, largeRequestLoop, clock);
         metrics.requestBytesInFlight.follow(budget::used);
     }
@@ -102,6 +104,10 @@ public final class Dispatcher {
 
     UnsentResponses unsent() {
         return unsent;
+    }
+
+    ClientBacklogs backlogs() {
+        return backlogs;
     }
 
     LargeRequests largeRequests() {

@@ -7,6 +7,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 @FunctionalInterface
 public interface FetchMemory extends IntSupplier {
-    /** Counts records that the request keeps in memory, until it is answered. Call it on the connection's loop. */
+    /** The throttle time of a fetch that gets no records for lack of memory. */
+    int THROTTLE_MS = 50;
+
+    /** Counts records that the request keeps in memory, until it is answered; a negative number frees them sooner. Call it on the connection's loop. */
     default void hold(int bytes) {}
+
+    /** Returns whether there is no memory even for one batch, so that the fetch must be throttled. */
+    default boolean isExhausted() {
+        return false;
+    }
 }

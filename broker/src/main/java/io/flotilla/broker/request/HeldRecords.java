@@ -7,10 +7,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class HeldRecords implements FetchMemory {
     private final UnsentResponses unsent;
+    private final ClientBacklogs backlogs;
     private final AtomicLong held = new AtomicLong();
 
-    HeldRecords(UnsentResponses unsent) {
+    HeldRecords(UnsentResponses unsent, ClientBacklogs backlogs) {
         this.unsent = unsent;
+        this.backlogs = backlogs;
+    }
+
+    @Override
+    public boolean isExhausted() {
+        return backlogs.isFull();
     }
 
     @Override

@@ -71,7 +71,7 @@ final class KafkaConnection implements ConnectionHandler {
         this.limits = limits;
         this.logThrottle = dispatcher.table().logThrottle();
         this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
-        this.fetchMemory = new HeldRecords(dispatcher.unsent());
+        this.fetchMemory = new HeldRecords(dispatcher.unsent(), dispatcher.backlogs());
         this.peer = peer;
         this.principal = peer ? Principal.BROKER : Principal.ANONYMOUS;
         this.listener = listener;
@@ -127,6 +127,7 @@ final class KafkaConnection implements ConnectionHandler {
         throttle.closed();
         if (admission != null) { // Null if the connection never opened.
             admission.closed();
+            dispatcher.backlogs().closed(this.connection);
         }
         releaseUnsent();
         LOG.debug("Connection {} with {} ended: {}", id, clientAddress, why.detail());
@@ -352,12 +353,16 @@ final class KafkaConnection implements ConnectionHandler {
         }
     }
 
-    /** Small responses are not counted: the connection stops reading before they add up to much. */
+    /** Only large responses count as unsent, because only they make the connection report that they have left. */
     private void sendCounted(ByteBuf response) {
         boolean large = !peer && !closed && response.readableBytes() > UnsentResponses.SMALL_FETCH_BYTES;
         int bytes = large ? connection.memoryBytes(response) : 0;
         client.sent(response.readableBytes());
-        connection.send(response);
+        if (peer || closed) {
+            connection.send(response);
+        } else {
+            dispatcher.backlogs().send(connection, response);
+        }
         if (bytes > 0 && !connection.isWritable()) {
             unsentBytes += bytes;
             dispatcher.unsent().add(bytes);

@@ -7,8 +7,10 @@ package io.flotilla.broker.request;
  * @param maxConnectionBytes most bytes of one connection's requests that are not answered yet
  * @param maxBytes most bytes of all connections' requests that are kept in memory until they are answered
  * @param guaranteedBytes bytes of unanswered produces that each connection may have, whatever the others hold
+ * @param maxUnreadBytes memory of all responses that clients have not read, past which the broker throttles fetches
  */
-public record RequestLimits(int maxRequests, long maxConnectionBytes, long maxBytes, int guaranteedBytes) {
+public record RequestLimits(
+        int maxRequests, long maxConnectionBytes, long maxBytes, int guaranteedBytes, long maxUnreadBytes) {
     private static final int DEFAULT_REQUESTS = 128;
     private static final long DEFAULT_CONNECTION_BYTES = 16L << 20;
 
@@ -17,7 +19,10 @@ public record RequestLimits(int maxRequests, long maxConnectionBytes, long maxBy
 
     /** The defaults for one connection, under a limit for all of them. */
     public static RequestLimits of(long maxBytes) {
-        return new RequestLimits(DEFAULT_REQUESTS, DEFAULT_CONNECTION_BYTES, maxBytes, DEFAULT_GUARANTEED_BYTES);
+        // By default the JVM allows as much direct memory as heap.
+        long maxUnreadBytes = Runtime.getRuntime().maxMemory() / 4;
+        return new RequestLimits(
+                DEFAULT_REQUESTS, DEFAULT_CONNECTION_BYTES, maxBytes, DEFAULT_GUARANTEED_BYTES, maxUnreadBytes);
     }
 
     /**
@@ -25,6 +30,6 @@ public record RequestLimits(int maxRequests, long maxConnectionBytes, long maxBy
      * client's request, and limit themselves.
      */
     static RequestLimits unlimited() {
-        return new RequestLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE);
+        return new RequestLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 }

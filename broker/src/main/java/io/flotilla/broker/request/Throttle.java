@@ -113,6 +113,10 @@ final class Throttle {
     Reply answered(Exchange exchange, Reply reply) {
         ClientQuota payer = client;
         if (payer == null) {
+            // A broker that is short of memory throttles fetches without any quota.
+            if (exchange.isFetch() && reply instanceof Reply.Message fetched) {
+                mute(fetched.message().throttleTimeMs());
+            }
             return reply;
         }
         countWork();

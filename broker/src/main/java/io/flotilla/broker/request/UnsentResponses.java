@@ -5,8 +5,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The memory of responses that are being assembled or wait for slow clients, over all connections. Past the limit fetches return little, so that consumers who
- * never read cannot take the memory that producers and replication need. Thread-safe.
+ * The memory of responses that are being assembled or wait for slow clients, over all connections. Past the limit fetches return little.
+ * {@link ClientBacklogs} has the hard limit. Thread-safe.
  */
 @NullMarked
 final class UnsentResponses implements IntSupplier {

@@ -190,6 +190,67 @@ class BackpressureTest extends DispatcherFixture {
         assertThat(maxBytesOfAnotherFetch()).isEqualTo(Integer.MAX_VALUE);
     }
 
+    @Test
+    void unreadResponsesAtTheLimitStopFetchesUntilAClientReads() {
+        TestConnection slow = leaveUnread(1_000_000);
+        leaveUnread(1_000_000);
+        assertThat(memoryOfAnotherFetch().isExhausted()).isFalse();
+        leaveUnread(1_000_000);
+        assertThat(memoryOfAnotherFetch().isExhausted()).isTrue();
+
+        slow.setPendingBytes(0);
+        loop.advance(ClientBacklogs.STALL_MS);
+        assertThat(memoryOfAnotherFetch().isExhausted()).isFalse();
+        loop.run();
+        assertThat(connections).as("below the limit, clients may be slow").noneMatch(TestConnection::isClosed);
+    }
+
+    @Test
+    void atTheLimitTheBrokerClosesOnlyConnectionsThatHaveStalled() {
+        TestConnection frozen = leaveUnread(2_000_000);
+        loop.advance(ClientBacklogs.STALL_MS);
+        TestConnection recent = leaveUnread(1_000_000);
+        assertThat(memoryOfAnotherFetch().isExhausted()).isTrue();
+        loop.run();
+        assertThat(frozen.isClosed()).isTrue();
+        assertThat(recent.isClosed()).isFalse();
+        assertThat(memoryOfAnotherFetch().isExhausted()).isFalse();
+    }
+
+    @Test
+    void smallResponsesCountOnceTheyPileUp() {
+        int small = ClientBacklogs.FREE_BYTES / 2;
+        for (int i = 0; i < 100; i++) {
+            client.request(FetchRequest.builder().build(), 12, i);
+            fetches.answer(i, fetched(small));
+            loop.run();
+            client.setPendingBytes((i + 1L) * small);
+        }
+        assertThat(memoryOfAnotherFetch().isExhausted()).isTrue();
+    }
+
+    @Test
+    void aThrottledFetchPausesAClientThatIgnoresTheThrottleTime() {
+        client.request(FetchRequest.builder().build(), 12, 1);
+        fetches.answer(
+                0,
+                FetchResponse.builder().throttleTimeMs(FetchMemory.THROTTLE_MS).build());
+        loop.run();
+        client.request(FetchRequest.builder().build(), 12, 2);
+        assertThat(fetches.asked).hasSize(1);
+        loop.advance(FetchMemory.THROTTLE_MS);
+        assertThat(fetches.asked).hasSize(2);
+    }
+
+    private TestConnection leaveUnread(int bytes) {
+        TestConnection consumer = connect();
+        consumer.request(FetchRequest.builder().build(), 12, 1);
+        fetches.answer(fetches.asked.size() - 1, fetched(bytes));
+        loop.run();
+        consumer.setPendingBytes(bytes);
+        return consumer;
+    }
+
     private static FetchResponse fetched(int bytes) {
         FetchResponse.Partition partition = FetchResponse.Partition.builder()
                 .records(Unpooled.wrappedBuffer(new byte[bytes]))
@@ -202,8 +263,12 @@ class BackpressureTest extends DispatcherFixture {
     }
 
     private int maxBytesOfAnotherFetch() {
+        return memoryOfAnotherFetch().getAsInt();
+    }
+
+    private FetchMemory memoryOfAnotherFetch() {
         connect().request(FetchRequest.builder().build(), 12, 1);
-        return fetches.asked(fetches.asked.size() - 1).context().maxFetchBytes().getAsInt();
+        return fetches.asked(fetches.asked.size() - 1).context().maxFetchBytes();
     }
 
     @Test

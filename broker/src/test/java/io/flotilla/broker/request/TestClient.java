@@ -39,7 +39,18 @@ public final class TestClient {
     private final TestLoop loop;
     private final long connection = CONNECTIONS.incrementAndGet();
     private int maxFetchBytes = Integer.MAX_VALUE;
-    private FetchMemory fetchMemory = () -> maxFetchBytes;
+    private boolean memoryExhausted;
+    private FetchMemory fetchMemory = new FetchMemory() {
+        @Override
+        public int getAsInt() {
+            return maxFetchBytes;
+        }
+
+        @Override
+        public boolean isExhausted() {
+            return memoryExhausted;
+        }
+    };
 
     /** A client whose connection shares the loop of the partitions. */
     public TestClient(TestCluster cluster) {
@@ -60,6 +71,10 @@ public final class TestClient {
     /** Sets how many bytes of records the broker has memory for in a response, also for fetches that wait. */
     public void setMaxFetchBytes(int bytes) {
         maxFetchBytes = bytes;
+    }
+
+    public void setMemoryExhausted(boolean exhausted) {
+        memoryExhausted = exhausted;
     }
 
     /** Replaces the memory for responses, for requests that start from now on. */

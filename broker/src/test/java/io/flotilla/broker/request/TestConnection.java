@@ -27,6 +27,7 @@ public final class TestConnection implements Connection {
     private boolean writable = true;
     private boolean reading = true;
     private boolean closed;
+    private long pendingBytes;
 
     public TestConnection(TestLoop loop, ConnectionHandler handler) {
         this.loop = loop;
@@ -104,6 +105,10 @@ public final class TestConnection implements Connection {
         return closed;
     }
 
+    public void setPendingBytes(long bytes) {
+        pendingBytes = bytes;
+    }
+
     /** The client stops, or goes on, taking responses. */
     public void setWritable(boolean writable) {
         this.writable = writable;
@@ -151,7 +156,7 @@ public final class TestConnection implements Connection {
 
     @Override
     public long pendingBytes() {
-        return 0;
+        return pendingBytes;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.raft.quorum.NodeSet;
@@ -75,6 +76,9 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         FetchSessions.Opened found =
                 sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, context.principal());
         if (found instanceof FetchSessions.Opened.Session opened) {
+            if (context.maxFetchBytes().isExhausted()) {
+                return CompletableFuture.completedFuture(throttled(opened));
+            }
             List<FetchSession.Wanted> wanted = opened.session().wanted();
             // One batch is sent in any case, unless the client is over its quota: then it only learns how long to
             // pause.
@@ -121,7 +125,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             sessions.remove(opened.session());
         }
         return FetchResponse.builder()
-                .throttleTimeMs(WaitingFetches.SHORT_WAIT_MS)
+                .throttleTimeMs(FetchMemory.THROTTLE_MS)
                 .sessionId(opened.incremental() ? opened.responseId() : FetchSessions.NO_SESSION)
                 .build();
     }

@@ -9,6 +9,7 @@ import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.share.AcknowledgeResult;
@@ -81,6 +82,10 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
         verifyAdded(context, session);
         if (request.isRenewAck()) {
             return acknowledged.thenApply(results -> respond(context, request, member, results, Map.of()));
+        }
+        if (context.maxFetchBytes().isExhausted()) {
+            return acknowledged.thenApply(results ->
+                    respond(context, request, member, results, Map.of()).withThrottleTimeMs(FetchMemory.THROTTLE_MS));
         }
         return waiting.run(
                         session.partitions().size(),

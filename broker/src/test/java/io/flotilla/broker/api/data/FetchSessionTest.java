@@ -412,6 +412,19 @@ class FetchSessionTest {
     }
 
     @Test
+    void withoutMemoryAFetchIsThrottledAndTheNextOneGetsItsRecords() {
+        int session = newSession();
+        produce("a");
+        client.setMemoryExhausted(true);
+        FetchResponse throttled = fetch(request(session, 1));
+        assertThat(throttled.responses()).isEmpty();
+        assertThat(throttled.throttleTimeMs()).isPositive();
+
+        client.setMemoryExhausted(false);
+        assertThat(partitions(fetch(request(session, 2)))).containsExactly(0);
+    }
+
+    @Test
     void theSessionUnusedForLongestGivesWayAfterAWhile() {
         int first = newSession();
         cluster.loop.advance(1000);

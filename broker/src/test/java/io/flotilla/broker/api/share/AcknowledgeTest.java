@@ -333,6 +333,20 @@ final class AcknowledgeTest extends ShareFixture {
     }
 
     @Test
+    void withoutMemoryAFetchAcknowledgesButLocksNothing() {
+        Member member = holding(1);
+        produce(2);
+        member.client.setMemoryExhausted(true);
+        var answer = member.send(member.request(new ShareFetchRequest.AcknowledgementBatch(0, 0, List.of((byte) 1))));
+        cluster.await(answer::isDone);
+        assertThat(ranges(answer)).isEmpty();
+        assertThat(answer.join().throttleTimeMs()).isPositive();
+
+        member.close();
+        assertThat(new Member().fetch()).containsExactly("1-2#1");
+    }
+
+    @Test
     void aFetchOfZeroBytesLocksNothing() {
         Member member = holding(1);
         produce(2);

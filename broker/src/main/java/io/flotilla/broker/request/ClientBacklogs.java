@@ -1,0 +1,113 @@
+package io.flotilla.broker.request;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Connection;
+import io.flotilla.broker.env.LogThrottle;
+import io.netty.buffer.ByteBuf;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The hard limit on the direct memory of responses that clients have not read. {@link UnsentResponses} only shrinks each fetch, so
+ * hundreds of frozen consumers could still take all of it. Thread-safe.
+ */
+@NullMarked
+final class ClientBacklogs {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientBacklogs.class);
+
+    /** A backlog up to this size does not count, which keeps most responses out of the map. */
+    static final int FREE_BYTES = 64 << 10;
+
+    /** At the limit, the broker closes a connection whose backlog is this old. */
+    static final int STALL_MS = 10_000;
+
+    static final int SWEEP_INTERVAL_MS = 10;
+
+    private record Backlog(long bytes, long sinceNanos, boolean closing) {}
+
+    private final long limitBytes;
+    private final Clock clock;
+    private final LogThrottle logThrottle;
+
+    /** A connection does not report that its client has read a response, so an entry stays until the next response or sweep. */
+    private final Map<Connection, Backlog> backlogs = new ConcurrentHashMap<>();
+
+    /** The sum of {@link #backlogs}. */
+    private final AtomicLong bytes = new AtomicLong();
+
+    private volatile long nextSweepNanos;
+
+    ClientBacklogs(long limitBytes, Clock clock) {
+        this.limitBytes = limitBytes;
+        this.clock = clock;
+        this.logThrottle = new LogThrottle(clock);
+        this.nextSweepNanos = clock.nanoTime();
+    }
+
+    /** Sends a response on an open connection, and counts it. Call it on the connection's loop. */
+    void send(Connection connection, ByteBuf response) {
+        long pending = connection.pendingBytes();
+        if (pending + response.readableBytes() <= FREE_BYTES) {
+            connection.send(response);
+            return;
+        }
+        Backlog earlier = pending == 0 ? null : backlogs.get(connection);
+        // The pending bytes may include records that are still in their files.
+        long total = connection.memoryBytes(response) + Math.min(pending, FREE_BYTES + bytesOf(earlier));
+        Backlog backlog = new Backlog(total, earlier == null ? clock.nanoTime() : earlier.sinceNanos(), false);
+        connection.send(response);
+        bytes.addAndGet(total - bytesOf(backlogs.put(connection, backlog)));
+    }
+
+    void closed(Connection connection) {
+        bytes.addAndGet(-bytesOf(backlogs.remove(connection)));
+    }
+
+    /** Returns whether the backlogs have reached the limit. If so, it closes the connections of stalled clients. */
+    boolean isFull() {
+        if (bytes.get() < limitBytes) {
+            return false;
+        }
+        long nowNanos = clock.nanoTime();
+        if (nowNanos - nextSweepNanos >= 0) {
+            nextSweepNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(SWEEP_INTERVAL_MS);
+            backlogs.forEach(this::dropIfSent);
+            if (bytes.get() >= limitBytes) {
+                backlogs.forEach((connection, backlog) -> closeIfStalled(connection, backlog, nowNanos));
+            }
+        }
+        return bytes.get() >= limitBytes;
+    }
+
+    private void dropIfSent(Connection connection, Backlog backlog) {
+        if (connection.pendingBytes() == 0 && backlogs.remove(connection, backlog)) {
+            bytes.addAndGet(-backlog.bytes());
+        }
+    }
+
+    private void closeIfStalled(Connection connection, Backlog backlog, long nowNanos) {
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - backlog.sinceNanos());
+        if (waitedMs >= STALL_MS
+                && !backlog.closing()
+                && backlogs.replace(connection, backlog, new Backlog(backlog.bytes(), backlog.sinceNanos(), true))) {
+            logThrottle.log(
+                    LOG.atWarn(),
+                    "Closing the connection with {}: it has left a response unread for {} s, and unread responses fill"
+                            + " their {} bytes of memory",
+                    connection.remoteAddress(),
+                    waitedMs / 1000,
+                    limitBytes);
+            connection.close();
+        }
+    }
+
+    private static long bytesOf(@Nullable Backlog backlog) {
+        return backlog == null ? 0 : backlog.bytes();
+    }
+}
