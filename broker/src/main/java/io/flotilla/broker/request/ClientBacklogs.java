@@ -50,7 +50,10 @@ final class ClientBacklogs {
         this.nextSweepNanos = clock.nanoTime();
     }
 
-    /** Sends a response on an open connection, and counts it. Call it on the connection's loop. */
+    /**
+     * Sends a response on an open connection, and counts it. Only fetches can be throttled, so at one and a half times the limit it closes
+     * the connection instead of adding to its backlog. Call it on the connection's loop.
+     */
     void send(Connection connection, ByteBuf response) {
         long pending = connection.pendingBytes();
         if (pending + response.readableBytes() <= FREE_BYTES) {
@@ -60,6 +63,17 @@ final class ClientBacklogs {
         Backlog earlier = pending == 0 ? null : backlogs.get(connection);
         // The pending bytes may include records that are still in their files.
         long total = connection.memoryBytes(response) + Math.min(pending, FREE_BYTES + bytesOf(earlier));
+        if (total > FREE_BYTES && isOverfull()) {
+            response.release();
+            logThrottle.log(
+                    LOG.atWarn(),
+                    "Closing the connection with {}: its response does not fit, because unread responses exceed their {}"
+                            + " bytes of memory",
+                    connection.remoteAddress(),
+                    limitBytes);
+            connection.close();
+            return;
+        }
         Backlog backlog = new Backlog(total, earlier == null ? clock.nanoTime() : earlier.sinceNanos(), false);
         connection.send(response);
         bytes.addAndGet(total - bytesOf(backlogs.put(connection, backlog)));
@@ -83,6 +97,19 @@ final class ClientBacklogs {
             }
         }
         return bytes.get() >= limitBytes;
+    }
+
+    private boolean isOverfull() {
+        if (!isFull() || !exceedsReserve()) {
+            return false;
+        }
+        // The sum may be one sweep interval old, which is no reason to close a connection.
+        backlogs.forEach(this::dropIfSent);
+        return exceedsReserve();
+    }
+
+    private boolean exceedsReserve() {
+        return bytes.get() - limitBytes >= limitBytes / 2;
     }
 
     private void dropIfSent(Connection connection, Backlog backlog) {

@@ -64,6 +64,11 @@ final class Exchange {
         return route.api() == ApiKey.FETCH || route.api() == ApiKey.SHARE_FETCH;
     }
 
+    /** Whether its client can make it wait for minutes. */
+    boolean isLongPoll() {
+        return isFetch() || route.api() == ApiKey.JOIN_GROUP || route.api() == ApiKey.SYNC_GROUP;
+    }
+
     boolean isProduce() {
         return route.api() == ApiKey.PRODUCE;
     }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * One connection's conversation. A client's requests take effect in the order it sent them, as in Kafka: each starts when the earlier ones
  * are answered, except that consecutive produces run together, because they reach each partition in order anyway. Responses leave in the
  * same order. Nothing more is read while a request waits for its turn, past a limit or a quota, or while the client does not take its responses.
- * {@link ProduceAdmission} decides when a produce is read. Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
+ * {@link RequestAdmission} decides when a produce is read. Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
  */
 final class KafkaConnection implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
@@ -43,12 +43,14 @@ final class KafkaConnection implements ConnectionHandler {
     private final HeldRecords fetchMemory;
 
     private Connection connection;
-    private ProduceAdmission admission;
+    private RequestAdmission admission;
     private String clientAddress;
     private ConnectedClient client;
     private boolean listed;
     /** Requests that have started and have no answer: any number of produces, or one other request. */
     private int running;
+    /** The long polls among {@link #running}. */
+    private int longPolls;
 
     private boolean producing;
     private long bytesInFlight;
@@ -82,7 +84,7 @@ final class KafkaConnection implements ConnectionHandler {
     public void opened(Connection connection) {
         this.connection = connection;
         throttle.opened(connection.loop());
-        admission = new ProduceAdmission(
+        admission = new RequestAdmission(
                 dispatcher.budget(), limits.guaranteedBytes(), connection.loop(), this::adjustReading);
         if (!peer) {
             connection.setAdmission(admission);
@@ -232,9 +234,14 @@ final class KafkaConnection implements ConnectionHandler {
         if (throttle.isMuted()) {
             return false;
         }
-        return running == 0
+        return isIdle()
                 ? closed || !exchange.isFetch() || connection.isWritable()
                 : producing && exchange.isPipelined();
+    }
+
+    /** A closed connection's last requests do not wait for its long poll, because no limit counts their heap meanwhile. */
+    private boolean isIdle() {
+        return running == (closed ? longPolls : 0);
     }
 
     /** Also runs after the connection has closed: a producer with acks=0 leaves as soon as it has sent its records. */
@@ -255,6 +262,9 @@ final class KafkaConnection implements ConnectionHandler {
 
     private void start(Exchange exchange, RequestContext context, ApiMessage request, ByteBuf body) {
         running++;
+        if (exchange.isLongPoll()) {
+            longPolls++;
+        }
         producing = exchange.isPipelined();
         throttle.started(context, exchange, request);
         admission.started(exchange, request);
@@ -309,7 +319,11 @@ final class KafkaConnection implements ConnectionHandler {
         exchange.answer(
                 failure == null ? reply : new Reply.None(), dispatcher.clock().nanoTime());
         bytesInFlight -= exchange.frameBytes();
-        if (--running == 0 && !waiting.isEmpty()) {
+        running--;
+        if (exchange.isLongPoll()) {
+            longPolls--;
+        }
+        if (isIdle() && !waiting.isEmpty()) {
             // In a turn of its own: this may run inside a partition's commit, which the next request must see
             // completed.
             connection.loop().execute(this::startWaiting);
@@ -317,8 +331,9 @@ final class KafkaConnection implements ConnectionHandler {
         if (failure != null) {
             abandon(failure);
         }
-        if (peer) {
+        if (peer || closed) {
             // Brokers tell answers by their numbers, so one that takes long, or never comes, holds up no other.
+            // On a closed connection, sending only frees the response.
             inFlight.remove(exchange);
             send(exchange);
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeGroupsRequest;
+import io.flotilla.wire.message.DescribeGroupsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.ProduceResponse;
@@ -84,6 +86,31 @@ class BackpressureTest extends DispatcherFixture {
     }
 
     @Test
+    void onlyASmallRequestIsReadBeforeItCanStart() {
+        client.request(FetchRequest.builder().build(), 12, 1);
+        client.request(heartbeat("g".repeat(RequestAdmission.MAX_QUEUED_BYTES)), VERSION, 2);
+        client.request(heartbeat("g"), VERSION, 3);
+        assertThat(client.unread()).isEqualTo(2);
+
+        fetches.answer(0, fetched(0));
+        loop.run();
+        assertThat(heartbeats.asked).hasSize(1);
+        assertThat(client.unread()).isZero();
+    }
+
+    @Test
+    void aClosedConnectionsLastRequestsRunInOrderWithoutWaitingForItsLongPoll() {
+        client.request(FetchRequest.builder().build(), 12, 1);
+        client.leaveAfter(VERSION, heartbeat("first"), heartbeat("second"));
+        assertThat(heartbeats.asked).hasSize(1);
+        heartbeats.answer(0, answer(ErrorCode.NONE));
+        loop.run();
+        assertThat(heartbeats.asked(1).request().groupId()).isEqualTo("second");
+        fetches.answer(0, fetched(100));
+        loop.run();
+    }
+
+    @Test
     void anExhaustedBudgetLeavesLargeProducesInTheirSocketsAndAdmitsThemInOrder() {
         client.request(produce(40_000), VERSION, 1);
         List<TestConnection> others = List.of(connect(), connect(), connect(), connect());
@@ -157,7 +184,7 @@ class BackpressureTest extends DispatcherFixture {
         connect().announceProduce(40_000);
         client.request(produce(2_000), VERSION, 1);
         assertThat(produces.asked).isEmpty();
-        loop.advance(2 * ProduceAdmission.RESERVATION_PERIOD_MS);
+        loop.advance(2 * RequestAdmission.RESERVATION_PERIOD_MS);
         assertThat(produces.asked).hasSize(1);
     }
 
@@ -218,6 +245,32 @@ class BackpressureTest extends DispatcherFixture {
     }
 
     @Test
+    void beyondTheReserveALargeResponseClosesItsConnectionAndASmallOneIsSent() {
+        leaveUnread(3_000_000);
+        assertThat(describeLargeGroup().responses()).isEqualTo(1);
+        TestConnection slow = leaveUnread(1_500_000);
+
+        TestConnection refused = describeLargeGroup();
+        assertThat(refused.responses()).isZero();
+        assertThat(refused.isClosed()).isTrue();
+        client.request(heartbeat("g"), VERSION, 1);
+        heartbeats.answer(0, answer(ErrorCode.NONE));
+        loop.run();
+        assertThat(heartbeatResponse(1)).isEqualTo(ErrorCode.NONE);
+
+        slow.setPendingBytes(0);
+        assertThat(describeLargeGroup().responses()).isEqualTo(1);
+    }
+
+    @Test
+    void aLargeResponseClosesStalledConnectionsThoughNobodyFetches() {
+        TestConnection frozen = leaveUnread(3_000_000);
+        loop.advance(ClientBacklogs.STALL_MS);
+        assertThat(describeLargeGroup().responses()).isEqualTo(1);
+        assertThat(frozen.isClosed()).isTrue();
+    }
+
+    @Test
     void smallResponsesCountOnceTheyPileUp() {
         int small = ClientBacklogs.FREE_BYTES / 2;
         for (int i = 0; i < 100; i++) {
@@ -249,6 +302,21 @@ class BackpressureTest extends DispatcherFixture {
         loop.run();
         consumer.setPendingBytes(bytes);
         return consumer;
+    }
+
+    private TestConnection describeLargeGroup() {
+        TestConnection admin = connect();
+        admin.request(DescribeGroupsRequest.builder().build(), VERSION, 1);
+        var group = DescribeGroupsResponse.Group.builder()
+                .groupId("g".repeat(30_000))
+                .build();
+        describes.answer(
+                describes.asked.size() - 1,
+                DescribeGroupsResponse.builder()
+                        .groups(List.of(group, group, group))
+                        .build());
+        loop.run();
+        return admin;
     }
 
     private static FetchResponse fetched(int bytes) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
-import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.ProduceResponse;
 import org.junit.jupiter.api.Test;
 
@@ -67,11 +66,11 @@ class RequestOrderTest extends DispatcherFixture {
 
     @Test
     void aProduceThatWaitsTakesEffectAfterItsClientHasLeft() {
-        client.request(FetchRequest.builder().build(), 12, 0);
+        client.request(heartbeat("g"), VERSION, 0);
         client.request(produce(10), VERSION, 1);
         client.drop();
         assertThat(produces.asked).isEmpty();
-        fetches.answer(0, FetchResponse.builder().build());
+        heartbeats.answer(0, answer(ErrorCode.NONE));
         loop.run();
         assertThat(produces.asked).hasSize(1);
     }

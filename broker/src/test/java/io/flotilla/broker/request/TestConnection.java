@@ -126,6 +126,16 @@ public final class TestConnection implements Connection {
         sent.clear();
     }
 
+    /** The client's last requests arrive together with the connection's end, so the broker gets them even if it does not read. */
+    void leaveAfter(int version, ApiMessage... requests) {
+        for (ApiMessage request : requests) {
+            ByteBuf frame =
+                    FrameEncoder.request(PooledByteBufAllocator.DEFAULT, request, (short) version, 0, "client-1");
+            loop.execute(() -> handler.frame(this, frame));
+        }
+        drop();
+    }
+
     private void end(Closed why) {
         if (!closed) {
             closed = true;

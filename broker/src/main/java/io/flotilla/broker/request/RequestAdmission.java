@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection's share of the {@link RequestBudget}. A produce that does not fit stays in the socket; other requests are always read.
+ * Decides when a connection reads its next request. One of over {@link #MAX_QUEUED_BYTES} stays in the socket until it can start. A produce
+ * also stays there until it fits the connection's share of the {@link RequestBudget}:
  *
  * <ul>
  *   <li>Produces within {@link RequestLimits#guaranteedBytes} need no budget, so nobody can delay them.
@@ -23,15 +24,20 @@ import org.jspecify.annotations.Nullable;
  * Lives on the connection's loop.
  */
 @NullMarked
-final class ProduceAdmission implements FrameAdmission {
+final class RequestAdmission implements FrameAdmission {
     /** A length costs its sender nothing, so it reserves only this much, and only for one or two periods. */
     static final int MAX_RESERVED_BYTES = 2 << 20;
 
     static final long RESERVATION_PERIOD_MS = 1_000;
 
+    /** No limit counts the heap of a request that has not started, so only a small one may queue behind another. */
+    static final int MAX_QUEUED_BYTES = 1 << 10;
+
     private enum State {
-        /** No produce waits, and none is partly read. */
+        /** No request waits, and no produce is partly read. */
         OPEN,
+        /** The next request cannot start until the running ones are answered. */
+        AWAITING_TURN,
         AWAITING_RESPONSES,
         AWAITING_BUDGET,
         ADMITTED
@@ -64,7 +70,7 @@ final class ProduceAdmission implements FrameAdmission {
     private boolean closed;
 
     /** @param adjustReading runs when {@link #isWaiting} has changed, unless {@link #answered} changed it */
-    ProduceAdmission(RequestBudget budget, int guaranteedBytes, EventLoop loop, Runnable adjustReading) {
+    RequestAdmission(RequestBudget budget, int guaranteedBytes, EventLoop loop, Runnable adjustReading) {
         this.budget = budget;
         this.guaranteedBytes = guaranteedBytes;
         this.loop = loop;
@@ -78,7 +84,15 @@ final class ProduceAdmission implements FrameAdmission {
 
     @Override
     public boolean admits(int frameBytes, ByteBuf arrived, int start) {
-        if (state == State.OPEN && arrived.getShort(start) == ApiKey.PRODUCE.number()) {
+        if (state != State.OPEN) {
+            return !isWaiting();
+        }
+        boolean produce = arrived.getShort(start) == ApiKey.PRODUCE.number();
+        boolean canStart = runningRequests == 0 || (produce && runningProduceBytes > 0);
+        if (!canStart && frameBytes > MAX_QUEUED_BYTES) {
+            state = State.AWAITING_TURN;
+            adjustReading.run();
+        } else if (produce) {
             nextBytes = frameBytes;
             if (!admitAtOnce()) {
                 nextTarget =
@@ -92,7 +106,7 @@ final class ProduceAdmission implements FrameAdmission {
 
     /** Whether the connection must not read. */
     boolean isWaiting() {
-        return state == State.AWAITING_RESPONSES || state == State.AWAITING_BUDGET;
+        return state != State.OPEN && state != State.ADMITTED;
     }
 
     /** A whole frame has arrived. */
@@ -129,7 +143,9 @@ final class ProduceAdmission implements FrameAdmission {
         if (exchange.isProduce() && runningProduceBytes == 0) {
             leaveReserve();
         }
-        if (state == State.AWAITING_RESPONSES && !admitAtOnce()) {
+        if (state == State.AWAITING_TURN && runningRequests == 0) {
+            state = State.OPEN;
+        } else if (state == State.AWAITING_RESPONSES && !admitAtOnce()) {
             startWaiting();
         }
     }
