@@ -29,7 +29,7 @@ final class FrameReader {
     private static final int MAX_READ_BYTES = 64 << 10;
 
     /** Most room for a frame whose length is not known; one that takes more moves out of its first read, which is short. */
-    private static final int MOST_LIKELY_BYTES = 256 << 10;
+    static final int MOST_LIKELY_BYTES = 256 << 10;
 
     /** A slice keeps its whole buffer alive; a frame smaller than this fraction of the buffer is copied out instead. */
     private static final int SLICE_FRACTION = 8;

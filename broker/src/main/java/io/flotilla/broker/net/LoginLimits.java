@@ -17,7 +17,7 @@ final class LoginLimits {
     private final FrameReader reader;
     private final int usualFrameBytes;
     private final EventLoop.Timer deadline;
-    private final UnauthenticatedMemory.Share share;
+    private final ConnectionMemory.Share share;
     private long handshakeBytes;
     private long largestFrame;
 
@@ -25,7 +25,7 @@ final class LoginLimits {
     LoginLimits(
             ListenerSecurity security,
             FrameReader reader,
-            UnauthenticatedMemory memory,
+            ConnectionMemory memory,
             EventLoop loop,
             Consumer<String> drop) {
         this.reader = reader;

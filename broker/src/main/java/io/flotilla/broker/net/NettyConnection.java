@@ -74,6 +74,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /** Null once the other end has authenticated, and where it need not. */
     private LoginLimits loginLimits;
 
+    /** Null on a connection that this side opened. */
+    private UnfinishedFrame unfinished;
+
     private FrameAdmission admission = (frameBytes, apiKey) -> true;
 
     NettyConnection(
@@ -113,7 +116,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     /** Applies the listener's limits until {@link #authenticated}; {@code dropped} runs if they end the connection. */
-    void limitUntilAuthenticated(ListenerSecurity security, UnauthenticatedMemory memory, Runnable dropped) {
+    void limitUntilAuthenticated(ListenerSecurity security, ConnectionMemory memory, Runnable dropped) {
         loginLimits = new LoginLimits(security, reader, memory, loop, reason -> {
             if (loginLimits != null && !closing) {
                 logThrottle.log(
@@ -122,6 +125,23 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
                 abort(new Closed(Closed.Cause.LOCAL, reason));
             }
         });
+    }
+
+    /** Counts large frames against this memory while they arrive. */
+    void limitUnfinishedFrames(ConnectionMemory memory) {
+        unfinished = new UnfinishedFrame(memory, () -> loop.execute(this::evict));
+    }
+
+    private void evict() {
+        String reason = "unfinished requests have filled their memory, and this connection's is the oldest";
+        logThrottle.log(LOG.atWarn(), "Closing the connection with {}: {}", remoteAddress, reason);
+        abort(new Closed(Closed.Cause.LOCAL, reason));
+    }
+
+    private void endUnfinished() {
+        if (unfinished != null) {
+            unfinished.end();
+        }
     }
 
     LoginLimits loginLimits() {
@@ -307,6 +327,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
                 timer.cancel(false);
             }
             endLoginLimits();
+            endUnfinished();
             notifyClosed(why);
         }
     }
@@ -334,6 +355,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         lastActivity = nanoTime();
         try {
             reader.deliver(channel.alloc(), flow, deliverFrame);
+            if (unfinished != null && reading) {
+                unfinished.update(reader.heldBytes());
+            }
         } catch (FrameReader.BadFrameException e) {
             logThrottle.log(LOG.atWarn(), "Closing the connection with {}: {}", remoteAddress, e.getMessage());
             close(new Closed(Closed.Cause.LOCAL, e.getMessage()));
@@ -356,6 +380,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     private void deliverFrame(ByteBuf frame) {
+        endUnfinished();
         if (loginLimits != null) {
             loginLimits.frameReceived(frame.readableBytes());
         }

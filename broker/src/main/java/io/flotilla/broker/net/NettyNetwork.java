@@ -55,23 +55,36 @@ public final class NettyNetwork implements Network {
     /** Connections that have not authenticated take this part at most of the memory outside the heap, by default as large as the heap. */
     private static final int UNAUTHENTICATED_SHARE = 8;
 
+    /** Large frames that have not fully arrived take this part at most. It is more than the request budget admits. */
+    private static final int UNFINISHED_SHARE = 2;
+
     private final NettyScheduler scheduler;
     private final NetworkLimits limits;
     private final Metrics metrics;
     private final ConnectionSlots slots;
-    private final UnauthenticatedMemory unauthenticated =
-            new UnauthenticatedMemory(Runtime.getRuntime().maxMemory() / UNAUTHENTICATED_SHARE);
+    private final ConnectionMemory unauthenticated;
+    private final ConnectionMemory unfinished;
     private final AtomicInteger accepted = new AtomicInteger();
     private final Map<InetAddress, Integer> acceptedByIp = new ConcurrentHashMap<>();
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
 
     public NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics) {
+        this(scheduler, limits, metrics, Runtime.getRuntime().maxMemory());
+    }
+
+    NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics, long directMemoryBytes) {
+        this.unauthenticated = new ConnectionMemory(directMemoryBytes / UNAUTHENTICATED_SHARE);
+        this.unfinished = new ConnectionMemory(directMemoryBytes / UNFINISHED_SHARE);
         this.scheduler = scheduler;
         this.limits = limits;
         this.metrics = metrics;
         this.slots = new ConnectionSlots(limits.maxConnections());
         metrics.connections.follow(accepted::get);
         metrics.unauthenticatedBytes.follow(unauthenticated::usedBytes);
+    }
+
+    long unfinishedBytes() {
+        return unfinished.usedBytes();
     }
 
     @Override
@@ -207,6 +220,7 @@ public final class NettyNetwork implements Network {
             }
             TlsConnection.Setup tls = security == null ? null : tlsSetup(security.tls(), security);
             NettyConnection connection = start(channel, remote, maxFrameBytes, loop, handler, limits.maxIdleMs(), tls);
+            connection.limitUnfinishedFrames(unfinished);
             if (security != null) {
                 connection.limitUntilAuthenticated(
                         security, unauthenticated, metrics.unauthenticatedDropped::increment);

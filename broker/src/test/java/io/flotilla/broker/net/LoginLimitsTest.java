@@ -71,10 +71,10 @@ class LoginLimitsTest extends NettyNetworkFixture {
     @Test
     void pastTheMemoryLimitLargeHoldersGoFirstAndThenTheOldest() {
         start(NettyTransport.best(), LIMITS);
-        int large = UnauthenticatedMemory.LARGE_BYTES;
-        UnauthenticatedMemory memory = new UnauthenticatedMemory(2L * large + 10);
+        int large = ConnectionMemory.LARGE_BYTES;
+        ConnectionMemory memory = new ConnectionMemory(2L * large + 10);
         List<String> evicted = new ArrayList<>();
-        List<UnauthenticatedMemory.Share> shares = new ArrayList<>();
+        List<ConnectionMemory.Share> shares = new ArrayList<>();
         for (String name : List.of("silent", "old", "large", "new", "newest")) {
             shares.add(memory.share(() -> evicted.add(name)));
         }
@@ -86,7 +86,7 @@ class LoginLimitsTest extends NettyNetworkFixture {
         shares.get(4).raiseTo(large);
         assertThat(evicted).containsExactly("large", "old");
 
-        shares.forEach(UnauthenticatedMemory.Share::release);
+        shares.forEach(ConnectionMemory.Share::release);
         assertThat(memory.usedBytes()).isZero();
     }
 }

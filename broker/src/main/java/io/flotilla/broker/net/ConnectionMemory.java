@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The memory that all connections together may hold before they have authenticated. Past the limit it evicts connections: first those
- * that hold more than a login needs, then the oldest. Refusing new ones instead would let idle strangers keep every user out. Thread-safe.
+ * The memory that all connections together may hold for one purpose, such as their logins. Past the limit it evicts the oldest shares,
+ * first those that hold more than a login needs. Refusing new ones instead would let idle connections keep every user out. Thread-safe.
  */
 @NullMarked
-final class UnauthenticatedMemory {
+final class ConnectionMemory {
     /** More than a TLS handshake and a login hold. */
     static final int LARGE_BYTES = 96 << 10;
 
@@ -24,7 +24,7 @@ final class UnauthenticatedMemory {
     /** The shares that hold any memory, in the order of eviction. */
     private final ConcurrentNavigableMap<Long, Share> shares = new ConcurrentSkipListMap<>();
 
-    UnauthenticatedMemory(long maxBytes) {
+    ConnectionMemory(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 

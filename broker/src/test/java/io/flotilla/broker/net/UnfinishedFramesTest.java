@@ -1,0 +1,55 @@
+package io.flotilla.broker.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.testing.Await;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class UnfinishedFramesTest extends NettyNetworkFixture {
+    private static final byte[] FRAME = content(1 << 20, 1);
+
+    @Override
+    void start(NettyTransport transport, NetworkLimits limits) {
+        scheduler = new NettyScheduler(transport, 1, 1);
+        // Unfinished frames may take half of this: two of them, but not three.
+        network = new NettyNetwork(scheduler, limits, new Metrics(), 5L * FRAME.length);
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
+    void pastTheLimitTheConnectionWithTheOldestUnfinishedFrameIsClosed(NettyTransport transport) throws IOException {
+        Recorder busy = new Recorder();
+        Recorder oldest = new Recorder();
+        Recorder newer = new Recorder();
+        serve(transport, LIMITS, busy, oldest, newer);
+        DataOutputStream busyClient = new DataOutputStream(dial().getOutputStream());
+        for (int i = 0; i < 5; i++) {
+            sendAllButOneByte(busyClient);
+            busyClient.write(FRAME[FRAME.length - 1]);
+        }
+        Await.until("whole frames arrive", () -> busy.frames.size() == 5);
+
+        sendAllButOneByte(new DataOutputStream(dial().getOutputStream()));
+        Await.until("one frame counts", () -> network.unfinishedBytes() > FRAME.length);
+        DataOutputStream newerClient = new DataOutputStream(dial().getOutputStream());
+        sendAllButOneByte(newerClient);
+        Await.until("two frames count", () -> network.unfinishedBytes() > 2L * FRAME.length);
+        sendAllButOneByte(busyClient);
+        Await.until("the oldest is closed", () -> oldest.closed != null);
+
+        busyClient.write(FRAME[FRAME.length - 1]);
+        Await.until("the newest frame arrives", () -> busy.frames.size() == 6);
+        assertThat(newer.closed).isNull();
+        newerClient.close();
+        Await.until("nothing counts", () -> network.unfinishedBytes() == 0);
+    }
+
+    private static void sendAllButOneByte(DataOutputStream out) throws IOException {
+        out.writeInt(FRAME.length);
+        out.write(FRAME, 0, FRAME.length - 1);
+    }
+}
