@@ -289,7 +289,7 @@ final class KafkaConnection implements ConnectionHandler {
                 nanos -> onLoop(() -> throttle.addWork(nanos)));
         dispatcher
                 .largeRequests()
-                .answer(request)
+                .answer(request, limits.maxLargeBytes())
                 .whenComplete((reply, failure) -> onLoop(() -> {
                     if (closed) {
                         // The handler may have started after the first call, and opened a session.

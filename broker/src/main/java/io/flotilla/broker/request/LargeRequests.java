@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,6 +32,9 @@ final class LargeRequests {
 
     /** The limit for a request whose elements a partition's loop must process in one step. */
     static final int MAX_WRITE_ELEMENTS = 100_000;
+
+    /** Enough for a fetch of 25,000 partitions. */
+    static final int NEVER_REFUSED_BYTES = 1 << 20;
 
     /**
      * A request that is still encoded.
@@ -66,6 +70,9 @@ final class LargeRequests {
     /** Has every kind. The turns belong to {@link #loop}. */
     private final Map<LargeRequestKind, Turns> turns = new EnumMap<>(LargeRequestKind.class);
 
+    /** The frames of the requests that run or wait for a turn. */
+    private final AtomicLong heldBytes = new AtomicLong();
+
     LargeRequests(Dispatcher dispatcher, EventLoop loop, Clock clock) {
         this.dispatcher = dispatcher;
         this.loop = loop;
@@ -91,10 +98,22 @@ final class LargeRequests {
         return loop;
     }
 
-    /** Answers a request like {@link Dispatcher#answer}, but with the response's frame. A malformed one closes the connection. */
-    CompletableFuture<Reply> answer(Request request) {
+    /**
+     * Answers a request like {@link Dispatcher#answer}, but with the response's frame. A malformed one closes the connection.
+     *
+     * @param maxHeldBytes so does one that finds this many bytes of others unanswered, because a turn may take minutes
+     */
+    CompletableFuture<Reply> answer(Request request, long maxHeldBytes) {
+        int bytes = request.exchange().frameBytes();
+        if (bytes > NEVER_REFUSED_BYTES && heldBytes.get() >= maxHeldBytes) {
+            return CompletableFuture.completedFuture(
+                    new Reply.Close("other requests with long lists fill their " + maxHeldBytes + " bytes of memory"));
+        }
+        heldBytes.addAndGet(bytes);
         LargeRequestKind kind = LargeRequestKind.of(request.route());
-        return inTurn(kind, request, () -> start(kind, request)).exceptionallyCompose(LargeRequests::closeIfMalformed);
+        return inTurn(kind, request, () -> start(kind, request))
+                .whenComplete((reply, failure) -> heldBytes.addAndGet(-bytes))
+                .exceptionallyCompose(LargeRequests::closeIfMalformed);
     }
 
     private CompletableFuture<Reply> inTurn(

@@ -8,9 +8,15 @@ package io.flotilla.broker.request;
  * @param maxBytes most bytes of all connections' requests that are kept in memory until they are answered
  * @param guaranteedBytes bytes of unanswered produces that each connection may have, whatever the others hold
  * @param maxUnreadBytes memory of all responses that clients have not read, past which the broker throttles fetches
+ * @param maxLargeBytes bytes of unanswered requests with long lists, past which the broker refuses those over 1 MiB
  */
 public record RequestLimits(
-        int maxRequests, long maxConnectionBytes, long maxBytes, int guaranteedBytes, long maxUnreadBytes) {
+        int maxRequests,
+        long maxConnectionBytes,
+        long maxBytes,
+        int guaranteedBytes,
+        long maxUnreadBytes,
+        long maxLargeBytes) {
     private static final int DEFAULT_REQUESTS = 128;
     private static final long DEFAULT_CONNECTION_BYTES = 16L << 20;
 
@@ -20,9 +26,9 @@ public record RequestLimits(
     /** The defaults for one connection, under a limit for all of them. */
     public static RequestLimits of(long maxBytes) {
         // By default the JVM allows as much direct memory as heap.
-        long maxUnreadBytes = Runtime.getRuntime().maxMemory() / 4;
+        long quarter = Runtime.getRuntime().maxMemory() / 4;
         return new RequestLimits(
-                DEFAULT_REQUESTS, DEFAULT_CONNECTION_BYTES, maxBytes, DEFAULT_GUARANTEED_BYTES, maxUnreadBytes);
+                DEFAULT_REQUESTS, DEFAULT_CONNECTION_BYTES, maxBytes, DEFAULT_GUARANTEED_BYTES, quarter, quarter);
     }
 
     /**
@@ -30,6 +36,7 @@ public record RequestLimits(
      * client's request, and limit themselves.
      */
     static RequestLimits unlimited() {
-        return new RequestLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
+        return new RequestLimits(
+                Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 }

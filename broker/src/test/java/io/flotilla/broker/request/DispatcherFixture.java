@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A dispatcher with handlers that answer when a test says so, and connections to it. */
 public abstract class DispatcherFixture {
     public static final int VERSION = 4;
-    public static final RequestLimits LIMITS = new RequestLimits(4, 10_000, 40_000, 1_000, 3_000_000);
+    public static final RequestLimits LIMITS = new RequestLimits(4, 10_000, 40_000, 1_000, 3_000_000, 5_000_000);
 
     @RegisterExtension
     final NoLeaks noLeaks = new NoLeaks();

@@ -185,6 +185,26 @@ class LargeRequestsTest extends DispatcherFixture {
     }
 
     @Test
+    void whileOthersFillTheMemoryOnlyARequestOverAMebibyteClosesItsConnection() {
+        client.request(describeOf(500), DESCRIBE_GROUPS, 1);
+        TestConnection refused = connect();
+        refused.request(describeOf(110), DESCRIBE_GROUPS, 1);
+        TestConnection modest = connect();
+        modest.request(describeOf(10), DESCRIBE_GROUPS, 1);
+        runBothLoops();
+        assertThat(refused.isClosed()).isTrue();
+
+        answerDescribe(0);
+        answerDescribe(1);
+        assertThat(modest.responses()).isOne();
+        TestConnection retry = connect();
+        retry.request(describeOf(110), DESCRIBE_GROUPS, 1);
+        runBothLoops();
+        answerDescribe(2);
+        assertThat(retry.responses()).isOne();
+    }
+
+    @Test
     void aMalformedLargeRequestClosesItsConnection() {
         ByteBuf frame = FrameEncoder.request(PooledByteBufAllocator.DEFAULT, fetchOf(LARGE), (short) FETCH, 1, "c");
         client.bytes(frame.writerIndex(frame.writerIndex() - 1));
@@ -209,6 +229,17 @@ class LargeRequestsTest extends DispatcherFixture {
         assertThat(fetches.disconnected)
                 .containsExactly(fetches.asked(0).context().connectionId());
         assertThat(dispatcher.budget().used()).isZero();
+    }
+
+    private static DescribeGroupsRequest describeOf(int idLength) {
+        return DescribeGroupsRequest.builder()
+                .groups(nCopies(LARGE, "g".repeat(idLength)))
+                .build();
+    }
+
+    private void answerDescribe(int index) {
+        describes.answer(index, DescribeGroupsResponse.builder().build());
+        runBothLoops();
     }
 
     private void runBothLoops() {
