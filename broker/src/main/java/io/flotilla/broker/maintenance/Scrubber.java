@@ -154,7 +154,7 @@ public final class Scrubber {
         Map<Integer, CompletableFuture<RangeChecksumResponse>> answers = new TreeMap<>();
         for (int member : members) {
             if (peers.others().contains(member)) {
-                answers.put(member, peers.checksum(member, request(replica, here.firstIndex(), here.lastIndex())));
+                answers.put(member, scrubFollower(replica, member, here));
             }
         }
         CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
@@ -164,6 +164,20 @@ public final class Scrubber {
                             loop.schedule(() -> goOn(replica, here.lastIndex() + 1), pauseMs(here.bytes()));
                         },
                         loop);
+    }
+
+    /** Each replica rolls its own segments, so a follower may hold only a part of the range. It then reads that part. */
+    private CompletableFuture<RangeChecksumResponse> scrubFollower(
+            Replica replica, int member, RangeChecksumResponse here) {
+        return peers.checksum(member, request(replica, here.firstIndex(), here.lastIndex()))
+                .thenCompose(there -> {
+                    long first = Math.max(here.firstIndex(), there.startIndex());
+                    long last = Math.min(here.lastIndex(), there.commitIndex());
+                    boolean holdsPart = first <= last && (first > here.firstIndex() || last < here.lastIndex());
+                    return there.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code() && holdsPart
+                            ? peers.checksum(member, request(replica, first, last))
+                            : CompletableFuture.completedFuture(there);
+                });
     }
 
     private long pauseMs(long bytes) {
@@ -188,6 +202,8 @@ public final class Scrubber {
         if (there.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()) {
             LOG.warn("{}: broker {} found corruption: {}", replica.name(), member, there.errorMessage());
         } else if (there.errorCode() == ErrorCode.NONE.code()
+                && there.firstIndex() == here.firstIndex()
+                && there.lastIndex() == here.lastIndex()
                 // Where compaction has been, on either, the same records may stand in other bytes.
                 && here.firstIndex() > Math.max(here.alteredIndex(), there.alteredIndex())
                 && (there.checksum() != here.checksum() || there.bytes() != here.bytes())) {

@@ -3,7 +3,9 @@ package io.flotilla.broker.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.Processors;
+import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.RecoveryFixture;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.io.IOException;
@@ -43,6 +45,31 @@ class ScrubberTest extends RecoveryFixture {
             cluster.loop.advance(1_000);
         }
         assertThat(SmallFiles.read(files, OLDEST)).isEqualTo(sound);
+    }
+
+    @Test
+    void aFollowerWhoseLogStartsLaterThanTheLeadersIsScrubbed() throws IOException {
+        int leader = cluster.awaitLeader();
+        int followerId = leader % 3 + 1;
+        Replica follower = cluster.replica(followerId);
+        cluster.produce(leader, Batches.of("deleted"));
+        cluster.awaitEqualReplicas();
+        cluster.loop.execute(() -> follower.log().retention().rollIfOlderThan(1, cluster.loop.millis() + 1_000));
+        fillSegments(SEGMENTS);
+        cluster.deleteRecords(leader, 1);
+        cluster.await(() ->
+                follower.log().firstIndex() > cluster.replica(leader).log().firstIndex());
+        Path oldest = LOG.resolve("00000000000000000001.log");
+        files = cluster.broker(followerId).files;
+        sound = SmallFiles.read(files, oldest);
+        files.flip(oldest, SEGMENT_BYTES / 4, 1);
+
+        cluster.broker(leader)
+                .scrubber(INTERVAL_MS, SEGMENT_BYTES, Processors.FREE)
+                .start();
+        cluster.loop.advance(INTERVAL_MS + 3_000);
+
+        assertThat(SmallFiles.read(files, oldest)).isEqualTo(sound);
     }
 
     @ParameterizedTest
