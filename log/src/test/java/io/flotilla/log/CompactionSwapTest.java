@@ -264,6 +264,23 @@ class CompactionSwapTest extends CompactedLog {
     }
 
     @Test
+    void aRaftEntrysTimeDoesNotCountInASegmentThatACrashKeptFromTheSnapshot() throws IOException {
+        // The entry's timestamp is 5.
+        fixture.log.append(Batches.leaderChange(1, 1), 1, fixture.now);
+        fixture.log.append(record("a", "replaced", 1), 1, fixture.now);
+        fixture.log.append(record("a", "newest", 3), 1, fixture.now);
+        roll();
+        try (Compactor compactor = new Compactor(fixture.disk, plan(0, EVERYWHERE))) {
+            swapNext(compactor);
+            fixture.tasks.runBackground();
+            fixture.kill();
+        }
+        fixture.open();
+        assertThat(records()).containsExactly("0..0", "a=newest");
+        assertThat(fixture.await(fixture.log.findMaxTimestamp(2)).offset()).isEqualTo(1);
+    }
+
+    @Test
     void aSegmentWithoutRecordsIsOldAlsoIfACrashKeptItFromTheSnapshot() throws IOException {
         for (int i = 0; i < 2; i++) {
             append("a", "x".repeat(600));

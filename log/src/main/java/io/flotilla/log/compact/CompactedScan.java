@@ -60,7 +60,7 @@ public final class CompactedScan {
             lastRemovedAbort = abort >= batch.baseOffset() ? abort : lastRemovedAbort;
         }
         hasRecords |= !batch.isRaftEntry() && batch.recordCount() > 0;
-        if (batch.latestTimestamp() > maxTimestamp) {
+        if (!batch.isRaftEntry() && batch.latestTimestamp() > maxTimestamp) {
             maxTimestamp = batch.latestTimestamp();
             maxTimestampOffset = batch.lastOffset();
         }
