@@ -452,15 +452,16 @@ public final class GroupHost {
             if (closed.size() > MAX_CLOSED) {
                 closed.remove();
             }
-            NodeSet peers = group.core().peersUp();
-            peers.forEach(node -> isElsewhere(node, group.id(), true));
+            // Members that seem down count too: they may never ask again, and a re-created replica knows no members.
+            NodeSet peers =
+                    group.core().peersUp().union(group.core().configuration().members());
+            peers.without(nodeId).forEach(node -> isElsewhere(node, group.id(), true));
             int leader = group.core().leaderId();
             if (leader != RaftCore.NO_NODE && leader != nodeId) {
-                // Its entries can overtake its answer that the group is open, and a re-created replica knows no
-                // members.
+                // Its entries can overtake its answer that the group is open.
                 isElsewhere(leader, group.id(), true);
             }
-            announce(group, CLOSED, peers.union(group.core().configuration().members()));
+            announce(group, CLOSED, peers);
         }
     }
 

@@ -140,6 +140,23 @@ class ComingAndGoingTest extends ThreeBrokers {
     }
 
     @Test
+    void aReplicaThatClosedWhileItsLeaderSeemedDownIsFoundWhenItIsRecreated() {
+        open();
+        cluster.node(3).host.nodeDown(1);
+        cluster.run();
+        cluster.tick(HostCluster.ELECTION_TICKS * 3);
+        cluster.node(3).host.close(HostCluster.groupId(0));
+        cluster.connect(3, 1);
+        cluster.run();
+
+        cluster.node(3).openKnowingNobody(0);
+        cluster.run();
+        member(1).propose("a");
+        cluster.tick(HostCluster.ELECTION_TICKS);
+        assertThat(member(3).storage.records()).containsExactly("a");
+    }
+
+    @Test
     void aReplicaThatIsGoneFromALivingBrokerIsDownForItsGroupOnly() {
         open();
         cluster.openEverywhere(1);
