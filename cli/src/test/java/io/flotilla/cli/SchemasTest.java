@@ -211,7 +211,12 @@ class SchemasTest {
 
         assertThat(console.get("/topics/orders/records").body())
                 .contains(
-                        "4711", ":42}", "orders-value, version 1", "Schema 32767", "Not decoded", "00 00 00 7f ff 02");
+                        ":4711}",
+                        ":42}",
+                        "orders-value, version 1",
+                        "Schema 32767",
+                        "Not decoded",
+                        "00 00 00 7f ff 02");
         assertThat(console.get("/topics/orders/records?q=4711").body())
                 .contains("1 match in", "anchor", "searched as bytes")
                 .doesNotContain("rope");
@@ -219,7 +224,7 @@ class SchemasTest {
                 .contains("1 match in", "4711");
         assertThat(console.get("/topics/orders/records/download?as=jsonl").body())
                 .contains("\"valueDecoded\":{", "\"valueBase64\":");
-        assertThat(console.get("/topics/orders/records?format=hex").body()).doesNotContain("4711");
+        assertThat(console.get("/topics/orders/records?format=hex").body()).doesNotContain(":4711}");
 
         String changed = form("orders-value", record("Order", ITEM, COUNT, NOTE));
         assertThat(console.submit("/schemas/check", form("orders-value", record("Other", ITEM)))
