@@ -1,5 +1,6 @@
 package io.flotilla.broker.net;
 
+import io.flotilla.broker.env.ClientMemory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,14 +19,15 @@ final class ConnectionMemory {
     private static final long ENDED = -1;
 
     private final long maxBytes;
-    private final AtomicLong used = new AtomicLong();
+    private final ClientMemory.Account account;
     private final AtomicLong sequence = new AtomicLong();
 
     /** The shares that hold any memory, in the order of eviction. */
     private final ConcurrentNavigableMap<Long, Share> shares = new ConcurrentSkipListMap<>();
 
-    ConnectionMemory(long maxBytes) {
+    ConnectionMemory(long maxBytes, ClientMemory memory) {
         this.maxBytes = maxBytes;
+        this.account = memory.newAccount();
     }
 
     /** Returns an empty share. The task closes its connection, and runs on any thread. */
@@ -34,7 +36,7 @@ final class ConnectionMemory {
     }
 
     long usedBytes() {
-        return used.get();
+        return account.usedBytes();
     }
 
     /** What one connection holds. Only its loop calls {@link #raiseTo}. */
@@ -53,9 +55,9 @@ final class ConnectionMemory {
             if (before == ENDED || now <= before || !bytes.compareAndSet(before, now)) {
                 return;
             }
-            used.addAndGet(now - before);
+            account.add(now - before);
             shares.put(now > LARGE_BYTES ? largeKey() : number, this);
-            while (used.get() > maxBytes) {
+            while (account.usedBytes() > account.limitBytes(maxBytes)) {
                 Map.Entry<Long, Share> first = shares.pollFirstEntry();
                 if (first == null) {
                     break;
@@ -72,7 +74,7 @@ final class ConnectionMemory {
             shares.remove(largeKey());
             long held = bytes.getAndSet(ENDED);
             if (held != ENDED) {
-                used.addAndGet(-held);
+                account.add(-held);
             }
             return held != ENDED;
         }

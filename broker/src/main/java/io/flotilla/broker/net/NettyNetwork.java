@@ -1,5 +1,6 @@
 package io.flotilla.broker.net;
 
+import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
@@ -62,6 +63,7 @@ public final class NettyNetwork implements Network {
     private final NetworkLimits limits;
     private final Metrics metrics;
     private final ConnectionSlots slots;
+    private final ClientMemory clientMemory;
     private final ConnectionMemory unauthenticated;
     private final ConnectionMemory unfinished;
     private final AtomicInteger accepted = new AtomicInteger();
@@ -73,14 +75,20 @@ public final class NettyNetwork implements Network {
     }
 
     NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics, long directMemoryBytes) {
-        this.unauthenticated = new ConnectionMemory(directMemoryBytes / UNAUTHENTICATED_SHARE);
-        this.unfinished = new ConnectionMemory(directMemoryBytes / UNFINISHED_SHARE);
+        this.clientMemory = new ClientMemory(directMemoryBytes);
+        this.unauthenticated = new ConnectionMemory(directMemoryBytes / UNAUTHENTICATED_SHARE, clientMemory);
+        this.unfinished = new ConnectionMemory(directMemoryBytes / UNFINISHED_SHARE, clientMemory);
         this.scheduler = scheduler;
         this.limits = limits;
         this.metrics = metrics;
         this.slots = new ConnectionSlots(limits.maxConnections());
         metrics.connections.follow(accepted::get);
         metrics.unauthenticatedBytes.follow(unauthenticated::usedBytes);
+    }
+
+    @Override
+    public ClientMemory clientMemory() {
+        return clientMemory;
     }
 
     long unfinishedBytes() {

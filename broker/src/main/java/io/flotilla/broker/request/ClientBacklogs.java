@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.LogThrottle;
@@ -7,7 +8,6 @@ import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,9 @@ final class ClientBacklogs {
 
     private record Backlog(long bytes, long sinceNanos, boolean closing) {}
 
-    private final long limitBytes;
+    /** The limit and its reserve of half as much, unless {@link #account} allows less. */
+    private final long maxBytes;
+
     private final Clock clock;
     private final LogThrottle logThrottle;
 
@@ -39,12 +41,13 @@ final class ClientBacklogs {
     private final Map<Connection, Backlog> backlogs = new ConcurrentHashMap<>();
 
     /** The sum of {@link #backlogs}. */
-    private final AtomicLong bytes = new AtomicLong();
+    private final ClientMemory.Account account;
 
     private volatile long nextSweepNanos;
 
-    ClientBacklogs(long limitBytes, Clock clock) {
-        this.limitBytes = limitBytes;
+    ClientBacklogs(long limitBytes, ClientMemory memory, Clock clock) {
+        this.maxBytes = limitBytes / 2 * 3;
+        this.account = memory.newAccount();
         this.clock = clock;
         this.logThrottle = new LogThrottle(clock);
         this.nextSweepNanos = clock.nanoTime();
@@ -70,33 +73,34 @@ final class ClientBacklogs {
                     "Closing the connection with {}: its response does not fit, because unread responses exceed their {}"
                             + " bytes of memory",
                     connection.remoteAddress(),
-                    limitBytes);
+                    limitBytes());
             connection.close();
             return;
         }
         Backlog backlog = new Backlog(total, earlier == null ? clock.nanoTime() : earlier.sinceNanos(), false);
         connection.send(response);
-        bytes.addAndGet(total - bytesOf(backlogs.put(connection, backlog)));
+        account.add(total - bytesOf(backlogs.put(connection, backlog)));
     }
 
     void closed(Connection connection) {
-        bytes.addAndGet(-bytesOf(backlogs.remove(connection)));
+        account.add(-bytesOf(backlogs.remove(connection)));
     }
 
     /** Returns whether the backlogs have reached the limit. If so, it closes the connections of stalled clients. */
     boolean isFull() {
-        if (bytes.get() < limitBytes) {
+        long limitBytes = limitBytes();
+        if (account.usedBytes() < limitBytes) {
             return false;
         }
         long nowNanos = clock.nanoTime();
         if (nowNanos - nextSweepNanos >= 0) {
             nextSweepNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(SWEEP_INTERVAL_MS);
             backlogs.forEach(this::dropIfSent);
-            if (bytes.get() >= limitBytes) {
+            if (account.usedBytes() >= limitBytes) {
                 backlogs.forEach((connection, backlog) -> closeIfStalled(connection, backlog, nowNanos));
             }
         }
-        return bytes.get() >= limitBytes;
+        return account.usedBytes() >= limitBytes;
     }
 
     private boolean isOverfull() {
@@ -109,12 +113,16 @@ final class ClientBacklogs {
     }
 
     private boolean exceedsReserve() {
-        return bytes.get() - limitBytes >= limitBytes / 2;
+        return account.usedBytes() >= account.limitBytes(maxBytes);
+    }
+
+    private long limitBytes() {
+        return account.limitBytes(maxBytes) / 3 * 2;
     }
 
     private void dropIfSent(Connection connection, Backlog backlog) {
         if (connection.pendingBytes() == 0 && backlogs.remove(connection, backlog)) {
-            bytes.addAndGet(-backlog.bytes());
+            account.add(-backlog.bytes());
         }
     }
 
@@ -129,7 +137,7 @@ final class ClientBacklogs {
                             + " their {} bytes of memory",
                     connection.remoteAddress(),
                     waitedMs / 1000,
-                    limitBytes);
+                    limitBytes());
             connection.close();
         }
     }

@@ -62,8 +62,8 @@ public final class Dispatcher {
         this.clock = clock;
         this.budget = new RequestBudget(limits.maxBytes());
         this.unsent = new UnsentResponses(limits.maxBytes() / 2);
-        this.backlogs = new ClientBacklogs(limits.maxUnreadBytes(), clock);
-        this.largeRequests = new LargeRequests(this, largeRequestLoop, clock);
+        this.backlogs = new ClientBacklogs(limits.maxUnreadBytes(), limits.memory(), clock);
+        this.largeRequests = new LargeRequests(this, limits.memory(), largeRequestLoop, clock);
         metrics.requestBytesInFlight.follow(budget::used);
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.broker.request;
 
 import static java.util.Objects.requireNonNull;
 
+import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.EventLoop;
@@ -14,7 +15,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -71,10 +71,11 @@ final class LargeRequests {
     private final Map<LargeRequestKind, Turns> turns = new EnumMap<>(LargeRequestKind.class);
 
     /** The frames of the requests that run or wait for a turn. */
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final ClientMemory.Account held;
 
-    LargeRequests(Dispatcher dispatcher, EventLoop loop, Clock clock) {
+    LargeRequests(Dispatcher dispatcher, ClientMemory memory, EventLoop loop, Clock clock) {
         this.dispatcher = dispatcher;
+        this.held = memory.newAccount();
         this.loop = loop;
         this.starts = new LongTasks().on(loop);
         this.clock = clock;
@@ -105,14 +106,15 @@ final class LargeRequests {
      */
     CompletableFuture<Reply> answer(Request request, long maxHeldBytes) {
         int bytes = request.exchange().frameBytes();
-        if (bytes > NEVER_REFUSED_BYTES && heldBytes.get() >= maxHeldBytes) {
+        long limitBytes = held.limitBytes(maxHeldBytes);
+        if (bytes > NEVER_REFUSED_BYTES && held.usedBytes() >= limitBytes) {
             return CompletableFuture.completedFuture(
-                    new Reply.Close("other requests with long lists fill their " + maxHeldBytes + " bytes of memory"));
+                    new Reply.Close("other requests with long lists fill their " + limitBytes + " bytes of memory"));
         }
-        heldBytes.addAndGet(bytes);
+        held.add(bytes);
         LargeRequestKind kind = LargeRequestKind.of(request.route());
         return inTurn(kind, request, () -> start(kind, request))
-                .whenComplete((reply, failure) -> heldBytes.addAndGet(-bytes))
+                .whenComplete((reply, failure) -> held.add(-bytes))
                 .exceptionallyCompose(LargeRequests::closeIfMalformed);
     }
 

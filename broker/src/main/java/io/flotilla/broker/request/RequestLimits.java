@@ -1,5 +1,7 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.env.ClientMemory;
+
 /**
  * How much a broker takes on before it stops reading records from its clients. The request that reaches a limit may exceed it.
  *
@@ -9,6 +11,7 @@ package io.flotilla.broker.request;
  * @param guaranteedBytes bytes of unanswered produces that each connection may have, whatever the others hold
  * @param maxUnreadBytes memory of all responses that clients have not read, past which the broker throttles fetches
  * @param maxLargeBytes bytes of unanswered requests with long lists, past which the broker refuses those over 1 MiB
+ * @param memory lowers the last two limits while clients hold much memory in other ways
  */
 public record RequestLimits(
         int maxRequests,
@@ -16,7 +19,8 @@ public record RequestLimits(
         long maxBytes,
         int guaranteedBytes,
         long maxUnreadBytes,
-        long maxLargeBytes) {
+        long maxLargeBytes,
+        ClientMemory memory) {
     private static final int DEFAULT_REQUESTS = 128;
     private static final long DEFAULT_CONNECTION_BYTES = 16L << 20;
 
@@ -24,11 +28,17 @@ public record RequestLimits(
     private static final int DEFAULT_GUARANTEED_BYTES = 64 << 10;
 
     /** The defaults for one connection, under a limit for all of them. */
-    public static RequestLimits of(long maxBytes) {
+    public static RequestLimits of(long maxBytes, ClientMemory memory) {
         // By default the JVM allows as much direct memory as heap.
         long quarter = Runtime.getRuntime().maxMemory() / 4;
         return new RequestLimits(
-                DEFAULT_REQUESTS, DEFAULT_CONNECTION_BYTES, maxBytes, DEFAULT_GUARANTEED_BYTES, quarter, quarter);
+                DEFAULT_REQUESTS,
+                DEFAULT_CONNECTION_BYTES,
+                maxBytes,
+                DEFAULT_GUARANTEED_BYTES,
+                quarter,
+                quarter,
+                memory);
     }
 
     /**
@@ -37,6 +47,12 @@ public record RequestLimits(
      */
     static RequestLimits unlimited() {
         return new RequestLimits(
-                Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+                Integer.MAX_VALUE,
+                Long.MAX_VALUE,
+                Long.MAX_VALUE,
+                Integer.MAX_VALUE,
+                Long.MAX_VALUE,
+                Long.MAX_VALUE,
+                ClientMemory.uncapped());
     }
 }

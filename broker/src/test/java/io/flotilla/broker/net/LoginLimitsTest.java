@@ -2,6 +2,7 @@ package io.flotilla.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.testing.Await;
 import java.io.DataOutputStream;
@@ -72,7 +73,7 @@ class LoginLimitsTest extends NettyNetworkFixture {
     void pastTheMemoryLimitLargeHoldersGoFirstAndThenTheOldest() {
         start(NettyTransport.best(), LIMITS);
         int large = ConnectionMemory.LARGE_BYTES;
-        ConnectionMemory memory = new ConnectionMemory(2L * large + 10);
+        ConnectionMemory memory = new ConnectionMemory(2L * large + 10, ClientMemory.uncapped());
         List<String> evicted = new ArrayList<>();
         List<ConnectionMemory.Share> shares = new ArrayList<>();
         for (String name : List.of("silent", "old", "large", "new", "newest")) {

@@ -48,6 +48,23 @@ class UnfinishedFramesTest extends NettyNetworkFixture {
         Await.until("nothing counts", () -> network.unfinishedBytes() == 0);
     }
 
+    @ParameterizedTest
+    @MethodSource("transports")
+    void unfinishedFramesGetLessMemoryWhileOtherUsesHoldMuch(NettyTransport transport) throws IOException {
+        Recorder older = new Recorder();
+        Recorder newer = new Recorder();
+        serve(transport, LIMITS, older, newer);
+        network.clientMemory().newAccount().add(2L * FRAME.length);
+        sendAllButOneByte(new DataOutputStream(dial().getOutputStream()));
+        Await.until("one frame counts", () -> network.unfinishedBytes() > FRAME.length);
+
+        DataOutputStream newerClient = new DataOutputStream(dial().getOutputStream());
+        sendAllButOneByte(newerClient);
+        Await.until("the older is closed", () -> older.closed != null);
+        newerClient.write(FRAME[FRAME.length - 1]);
+        Await.until("the newer frame arrives", () -> newer.frames.size() == 1);
+    }
+
     private static void sendAllButOneByte(DataOutputStream out) throws IOException {
         out.writeInt(FRAME.length);
         out.write(FRAME, 0, FRAME.length - 1);

@@ -33,7 +33,7 @@ class BackpressureTest extends DispatcherFixture {
             for (int i = answered + open.size(); i < produces.asked.size(); i++) {
                 open.add(i);
             }
-            assertThat(open).hasSizeLessThanOrEqualTo(LIMITS.maxRequests());
+            assertThat(open).hasSizeLessThanOrEqualTo(limits.maxRequests());
             if (!open.isEmpty() && random.nextBoolean()) {
                 produces.answer(
                         open.remove(random.nextInt(open.size())),
@@ -50,14 +50,14 @@ class BackpressureTest extends DispatcherFixture {
 
     @Test
     void reachingTheNumberOfRequestsStopsReadingUntilOneIsAnswered() {
-        for (int i = 0; i < LIMITS.maxRequests() + 2; i++) {
+        for (int i = 0; i < limits.maxRequests() + 2; i++) {
             client.request(produce(10), VERSION, i);
         }
-        assertThat(produces.asked).hasSize(LIMITS.maxRequests());
+        assertThat(produces.asked).hasSize(limits.maxRequests());
         assertThat(client.unread()).isEqualTo(2);
         produces.answer(0, null);
         loop.run();
-        assertThat(produces.asked).hasSize(LIMITS.maxRequests() + 1);
+        assertThat(produces.asked).hasSize(limits.maxRequests() + 1);
         assertThat(client.isReading()).isFalse();
     }
 
@@ -263,6 +263,17 @@ class BackpressureTest extends DispatcherFixture {
     }
 
     @Test
+    void unreadResponsesGetLessMemoryWhileOtherUsesHoldMuch() {
+        leaveUnread(800_000);
+        assertThat(memoryOfAnotherFetch().isExhausted()).isFalse();
+
+        fillClientMemory();
+        assertThat(memoryOfAnotherFetch().isExhausted()).isTrue();
+        assertThat(leaveUnread(400_000).isClosed()).isFalse();
+        assertThat(describeLargeGroup().isClosed()).isTrue();
+    }
+
+    @Test
     void aLargeResponseClosesStalledConnectionsThoughNobodyFetches() {
         TestConnection frozen = leaveUnread(3_000_000);
         loop.advance(ClientBacklogs.STALL_MS);
@@ -356,7 +367,7 @@ class BackpressureTest extends DispatcherFixture {
         client.request(produce(45_000), VERSION, 1);
         TestConnection broker = new TestConnection(loop, dispatcher.peer());
         connections.add(broker);
-        for (int i = 0; i < 2 * LIMITS.maxRequests(); i++) {
+        for (int i = 0; i < 2 * limits.maxRequests(); i++) {
             broker.request(heartbeat("g"), VERSION, i);
         }
         assertThat(broker.unread()).isZero();

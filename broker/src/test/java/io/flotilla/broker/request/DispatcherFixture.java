@@ -2,6 +2,7 @@ package io.flotilla.broker.request;
 
 import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A dispatcher with handlers that answer when a test says so, and connections to it. */
 public abstract class DispatcherFixture {
     public static final int VERSION = 4;
-    public static final RequestLimits LIMITS = new RequestLimits(4, 10_000, 40_000, 1_000, 3_000_000, 5_000_000);
+    final RequestLimits limits =
+            new RequestLimits(4, 10_000, 40_000, 1_000, 3_000_000, 5_000_000, new ClientMemory(1L << 30));
 
     @RegisterExtension
     final NoLeaks noLeaks = new NoLeaks();
@@ -53,7 +55,7 @@ public abstract class DispatcherFixture {
                     Optional::empty,
                     loop,
                     metrics),
-            LIMITS,
+            limits,
             null,
             largeRequestLoop,
             loop,
@@ -65,6 +67,11 @@ public abstract class DispatcherFixture {
         TestConnection connection = new TestConnection(loop, dispatcher.client("PLAINTEXT"));
         connections.add(connection);
         return connection;
+    }
+
+    /** Leaves unread responses and large requests only a quarter of their limits. */
+    final void fillClientMemory() {
+        limits.memory().newAccount().add(1L << 30);
     }
 
     @AfterEach

@@ -3,6 +3,7 @@ package io.flotilla.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.peer.PeerException;
@@ -105,7 +106,7 @@ class ForwardingTest {
         ControllerForwarder forwarder = new ControllerForwarder(nodeId, partition -> leader, peers, loop);
         return new Dispatcher(
                 new HandlerTable(List.of(handler), Optional::empty, loop, metrics),
-                RequestLimits.of(1 << 20),
+                RequestLimits.of(1 << 20, ClientMemory.uncapped()),
                 forwarder,
                 largeRequestLoop,
                 loop,

@@ -205,6 +205,18 @@ class LargeRequestsTest extends DispatcherFixture {
     }
 
     @Test
+    void largeRequestsGetLessMemoryWhileOtherUsesHoldMuch() {
+        fillClientMemory();
+        client.request(describeOf(130), DESCRIBE_GROUPS, 1);
+        TestConnection refused = connect();
+        refused.request(describeOf(130), DESCRIBE_GROUPS, 1);
+        runBothLoops();
+        answerDescribe(0);
+        assertThat(client.responses()).isOne();
+        assertThat(refused.isClosed()).isTrue();
+    }
+
+    @Test
     void aMalformedLargeRequestClosesItsConnection() {
         ByteBuf frame = FrameEncoder.request(PooledByteBufAllocator.DEFAULT, fetchOf(LARGE), (short) FETCH, 1, "c");
         client.bytes(frame.writerIndex(frame.writerIndex() - 1));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A connection for whose user a broker vouches. */
 final class RelayedConnectionTest extends DispatcherFixture {
     private final AddressTickets tickets = new AddressTickets(1, null, new SystemRandom());
-    private final KafkaConnection requests = new KafkaConnection(dispatcher, LIMITS, false, "SSL");
+    private final KafkaConnection requests = new KafkaConnection(dispatcher, limits, false, "SSL");
     private final TestConnection console = new TestConnection(
             loop, new RelayedConnection(requests, requests::setClientAddress, requests::setPrincipal, tickets));
 

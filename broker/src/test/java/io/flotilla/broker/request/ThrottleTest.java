@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
@@ -72,7 +73,7 @@ class ThrottleTest {
                     Optional::empty,
                     clock,
                     test.metrics),
-            RequestLimits.of(1 << 30),
+            RequestLimits.of(1 << 30, ClientMemory.uncapped()),
             null,
             test.quotas,
             loop,
