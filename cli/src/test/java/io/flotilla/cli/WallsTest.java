@@ -155,6 +155,7 @@ class WallsTest {
             .onlyDependOnClassesThat(not(resideInAPackage("io.flotilla.broker.."))
                     .or(resideInAnyPackage(
                             "io.flotilla.broker.env..",
+                            "io.flotilla.broker.memory",
                             "io.flotilla.broker.metrics..",
                             "io.flotilla.broker.security")));
 
@@ -168,6 +169,7 @@ class WallsTest {
                             "io.flotilla.broker.net..",
                             "io.flotilla.broker.peer..",
                             "io.flotilla.broker.env..",
+                            "io.flotilla.broker.memory",
                             "io.flotilla.broker.metrics..",
                             "io.flotilla.broker.config..")));
 

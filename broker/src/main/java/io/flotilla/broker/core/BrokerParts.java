@@ -17,6 +17,7 @@ import io.flotilla.broker.lifecycle.ClusterAssignments;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.ReplicaOpener;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -140,6 +141,7 @@ public final class BrokerParts {
         this.environment = environment;
         this.metrics = metrics;
         this.rules = rules;
+        metrics.memory.follow(environment.memory().pools());
         this.quotas = new Quotas(quotaWindows(config), environment.clock(), metrics);
         this.directories = directories;
         this.clusterId = directories.clusterId();
@@ -331,6 +333,10 @@ public final class BrokerParts {
     /** Null if no component checks records. From {@link #install} on. */
     public RecordChecker recordChecker() {
         return components.recordChecker();
+    }
+
+    public MemoryPlan memory() {
+        return environment.memory();
     }
 
     public Metrics metrics() {

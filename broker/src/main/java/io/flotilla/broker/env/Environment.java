@@ -1,5 +1,6 @@
 package io.flotilla.broker.env;
 
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.remote.ObjectStore;
 import io.netty.buffer.ByteBufAllocator;
@@ -20,7 +21,20 @@ public record Environment(
         FileSystem files,
         RandomSource random,
         ByteBufAllocator allocator,
-        @Nullable ObjectStore objectStore) {
+        @Nullable ObjectStore objectStore,
+        MemoryPlan memory) {
+    /** With a memory plan that does not depend on the JVM. */
+    public Environment(
+            Clock clock,
+            Scheduler scheduler,
+            Network network,
+            FileSystem files,
+            RandomSource random,
+            ByteBufAllocator allocator,
+            @Nullable ObjectStore objectStore) {
+        this(clock, scheduler, network, files, random, allocator, objectStore, MemoryPlan.fixed(clock::nanoTime));
+    }
+
     /** Without an object store. */
     public Environment(
             Clock clock,

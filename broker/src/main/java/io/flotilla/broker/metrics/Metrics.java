@@ -136,6 +136,8 @@ public final class Metrics {
     public final Gauge cleanerUncleanable = gauge(
             "flotilla_cleaner_uncleanable_partitions", "Partitions whose compaction failed, or waits for a repair");
 
+    public final MemoryMetrics memory = new MemoryMetrics(registry);
+
     public Metrics() {
         JvmMetrics.register(registry);
         registry.register((MultiCollector) () -> series.collect());

@@ -6,6 +6,7 @@ import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.env.SystemRandom;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.remote.ObjectStore;
@@ -39,6 +40,7 @@ public final class RealEnvironment implements AutoCloseable {
                 config.get(BrokerProperties.SOCKET_SEND_BUFFER),
                 config.get(BrokerProperties.SOCKET_RECEIVE_BUFFER));
         SystemClock clock = new SystemClock();
+        MemoryPlan memory = MemoryPlan.ofJvm(clock::nanoTime);
         return new RealEnvironment(
                 scheduler,
                 new Environment(
@@ -48,7 +50,8 @@ public final class RealEnvironment implements AutoCloseable {
                         new TimedSyncs(files, config.logDirs(), clock, metrics),
                         new SystemRandom(),
                         PooledByteBufAllocator.DEFAULT,
-                        store));
+                        store,
+                        memory));
     }
 
     public Environment environment() {

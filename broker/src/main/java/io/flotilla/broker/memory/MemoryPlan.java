@@ -1,0 +1,92 @@
+package io.flotilla.broker.memory;
+
+import static java.util.stream.Collectors.joining;
+
+import io.flotilla.broker.memory.Pool.Area;
+import io.netty.util.internal.PlatformDependent;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Divides a broker's heap and direct memory. Each has three parts: headroom, the pools' guaranteed sizes, and a shared rest from which
+ * the pools borrow. Thread-safe.
+ */
+public final class MemoryPlan {
+    private final long heapBytes;
+    private final long directBytes;
+    private final List<MemoryPool> pools;
+
+    /** @param nanoTime the broker's monotonic clock */
+    public MemoryPlan(long heapBytes, long directBytes, LongSupplier nanoTime) {
+        this.heapBytes = heapBytes;
+        this.directBytes = directBytes;
+        AtomicLong heap = new AtomicLong(sharedBytes(Area.HEAP));
+        AtomicLong direct = new AtomicLong(sharedBytes(Area.DIRECT));
+        this.pools = Arrays.stream(Pool.values())
+                .map(pool -> new MemoryPool(
+                        pool,
+                        scaled(pool.area, pool.guaranteedMib),
+                        scaled(pool.area, pool.maxMib),
+                        pool.area == Area.HEAP ? heap : direct,
+                        nanoTime))
+                .toList();
+    }
+
+    /** Returns a plan for this JVM's {@code -Xmx} and {@code -XX:MaxDirectMemorySize}. */
+    public static MemoryPlan ofJvm(LongSupplier nanoTime) {
+        return new MemoryPlan(jvmHeapBytes(), PlatformDependent.maxDirectMemory(), nanoTime);
+    }
+
+    /** Returns a plan for 1 GiB of each kind of memory, which makes a simulation independent of its JVM. */
+    public static MemoryPlan fixed(LongSupplier nanoTime) {
+        return new MemoryPlan(1L << 30, 1L << 30, nanoTime);
+    }
+
+    public static long jvmHeapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    public MemoryPool pool(Pool pool) {
+        return pools.stream().filter(each -> each.id() == pool).findFirst().orElseThrow();
+    }
+
+    public List<MemoryPool> pools() {
+        return pools;
+    }
+
+    public long sizeBytes(Area area) {
+        return area == Area.HEAP ? heapBytes : directBytes;
+    }
+
+    /** What all pools of the area hold. */
+    public long usedBytes(Area area) {
+        return poolsOf(area).stream().mapToLong(MemoryPool::usedBytes).sum();
+    }
+
+    /** Returns one line for the log, with each pool's guaranteed size and maximum. */
+    public String describe(Area area) {
+        return (sizeBytes(area) >> 20) + " MiB, of which the pools share " + (sharedBytes(area) >> 20) + ": "
+                + poolsOf(area).stream()
+                        .map(pool ->
+                                pool.name() + " " + (pool.guaranteedBytes() >> 20) + " to " + (pool.maxBytes() >> 20))
+                        .collect(joining(", "));
+    }
+
+    private List<MemoryPool> poolsOf(Area area) {
+        return pools.stream().filter(pool -> pool.id().area == area).toList();
+    }
+
+    private long sharedBytes(Area area) {
+        int guaranteedMib = Arrays.stream(Pool.values())
+                .filter(pool -> pool.area == area)
+                .mapToInt(pool -> pool.guaranteedMib)
+                .sum();
+        return scaled(area, Pool.SCALE_MIB - area.headroomMib - guaranteedMib);
+    }
+
+    private long scaled(Area area, int mib) {
+        return sizeBytes(area) / Pool.SCALE_MIB * mib;
+    }
+}
