@@ -176,6 +176,7 @@ final class Simulation {
             if (logs != null) {
                 logs.close();
             }
+            world.close();
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,7 @@ final class StopNote {
     private final AtomicBoolean settled = new AtomicBoolean(true);
 
     /** Held while the note is written. */
-    private final ReentrantLock writing = new ReentrantLock();
+    private final Lock writing;
 
     /** A write or sync has failed. Guarded by the lock. */
     private boolean hasFailed;
@@ -42,6 +42,7 @@ final class StopNote {
     /** Reads what the last process left. */
     StopNote(FileSystem files, Path directory) throws IOException {
         this.files = files;
+        this.writing = files.newLock();
         this.directory = directory;
         this.last = LastStop.read(files, directory);
     }

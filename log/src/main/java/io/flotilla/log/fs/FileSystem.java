@@ -4,6 +4,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A disk. All methods block and may be called from any thread.
@@ -72,6 +74,11 @@ public interface FileSystem {
     /** How many files and connections the process may have open at once. */
     default long maxOpenFiles() {
         return Long.MAX_VALUE;
+    }
+
+    /** Returns a reentrant lock that a thread may hold during a sync. The simulator must know when another thread waits for it. */
+    default Lock newLock() {
+        return new ReentrantLock();
     }
 
     /** Size in bytes of the disk that holds the path, whatever is on it. */

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 
 /** A disk that passes everything on to another one: subclasses say what they do differently. */
 public abstract class WrappedFileSystem implements FileSystem {
@@ -72,6 +73,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     @Override
     public long maxOpenFiles() {
         return files.maxOpenFiles();
+    }
+
+    @Override
+    public Lock newLock() {
+        return files.newLock();
     }
 
     @Override

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 
 /**
@@ -68,7 +68,7 @@ public final class HardStateJournal extends FlushTarget {
     private final Map<GroupId, Boolean> forgotten = new ConcurrentHashMap<>();
 
     /** Held while the file is written: by a round, or by who cannot wait for one. */
-    private final ReentrantLock writing = new ReentrantLock();
+    private final Lock writing;
 
     // Guarded by the lock.
     /** Null if the file must be rewritten before anything is appended. */
@@ -79,6 +79,7 @@ public final class HardStateJournal extends FlushTarget {
 
     private HardStateJournal(FileSystem files, Path file, Flusher flusher) {
         this.files = files;
+        this.writing = files.newLock();
         this.file = file;
         this.flusher = flusher;
     }

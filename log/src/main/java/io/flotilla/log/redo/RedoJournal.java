@@ -19,7 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 
 /**
  * Makes the small appends of many logs durable with one sync. Each append is written to its segment, which is not synced, and once more
@@ -70,7 +70,7 @@ public final class RedoJournal {
     private final Path directory;
     private final UUID id;
     /** Held while a frame is written: by a round's, and by the bars of those that it flushes at the same time. */
-    private final ReentrantLock writing = new ReentrantLock();
+    private final Lock writing;
 
     private final Lap[] laps = {new Lap(), new Lap()};
     private final RedoFrame first = new RedoFrame();
@@ -91,6 +91,7 @@ public final class RedoJournal {
      */
     public RedoJournal(FileSystem files, Path directory, UUID id, long found) throws IOException {
         this.files = files;
+        this.writing = files.newLock();
         this.directory = directory;
         this.id = id;
         // The lap before the one that begins now is not there: nothing that was found will be written again.

@@ -32,7 +32,7 @@ public final class BrokerLogs extends AppenderBase<ILoggingEvent> implements Aut
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (Thread.currentThread() == thread) {
+        if (Coroutine.simulationThread() == thread) {
             SimProcess process = world.current();
             String name = event.getLoggerName();
             world.trace()

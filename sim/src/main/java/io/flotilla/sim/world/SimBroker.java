@@ -172,6 +172,7 @@ public final class SimBroker {
         SimProcess started = new SimProcess(name(), world, loops);
         process = started;
         started.setUsualDiskDelay(diskDelay);
+        started.suspendTasksIf(disk::syncsTakeTime);
         started.observe(observer);
         world.note(name() + " starts");
         failuresBefore = disk.failures();
@@ -182,7 +183,9 @@ public final class SimBroker {
             broker = BrokerTestHooks.start(
                     config,
                     started.environment(
-                            network.port(started, host()), variant.disk().apply(disk.files()), objectStore),
+                            network.port(started, host()),
+                            variant.disk().apply(new TimedFiles(disk, started)),
+                            objectStore),
                     metrics,
                     rules());
             broker.closed().thenRun(() -> exited(started));

@@ -25,6 +25,8 @@ final class SimConnection implements Connection {
     private final ConnectionHandler handler;
     /** Arrived, and not to be delivered before reading is resumed. */
     private final Queue<byte[]> unread = new ArrayDeque<>();
+    /** Sent, and waiting for the link's bandwidth. The first is being transmitted. */
+    private final Queue<byte[]> outgoing = new ArrayDeque<>();
     /** Sent, and stuck where the way is blocked. */
     private final Queue<byte[]> stuck = new ArrayDeque<>();
 
@@ -107,9 +109,19 @@ final class SimConnection implements Connection {
         if (bytes != null) {
             pendingBytes += bytes.length;
             full |= pendingBytes > HIGH_WATER_BYTES;
-            lastArrival = network.arrival(this, lastArrival);
-            byte[] sent = bytes;
-            network.world().after(lastArrival - network.world().now(), () -> arrive(sent));
+            outgoing.add(bytes);
+            if (outgoing.size() == 1) {
+                network.transmit(this, bytes.length, this::transmitted);
+            }
+        }
+    }
+
+    private void transmitted() {
+        byte[] bytes = outgoing.remove();
+        lastArrival = network.arrival(this, lastArrival);
+        network.world().after(lastArrival - network.world().now(), () -> arrive(bytes));
+        if (!outgoing.isEmpty() && !severed) {
+            network.transmit(this, outgoing.element().length, this::transmitted);
         }
     }
 

@@ -50,6 +50,11 @@ public final class SimDisk {
     private boolean full;
     private boolean opensNothing;
 
+    /** Null while syncs take no time. */
+    private Bandwidth bandwidth;
+
+    private long syncNanos;
+
     /** @param directories the log directories on it */
     SimDisk(SimWorld world, List<Path> directories) {
         this.world = world;
@@ -60,6 +65,23 @@ public final class SimDisk {
 
     public FileSystem files() {
         return files;
+    }
+
+    /**
+     * From now on a sync blocks its task until the file's new bytes have passed, and for about {@code latencyNanos} more. All log
+     * directories share the bandwidth. Call {@link SimWorld#close} after the run.
+     */
+    public void setSpeed(long bytesPerSecond, long latencyNanos) {
+        bandwidth = new Bandwidth(world, bytesPerSecond);
+        syncNanos = latencyNanos;
+    }
+
+    boolean syncsTakeTime() {
+        return bandwidth != null;
+    }
+
+    void afterSync(long bytes, Runnable done) {
+        bandwidth.transfer(bytes, () -> world.after((long) (syncNanos * random.nextDouble(0.9, 1.1)), done));
     }
 
     /** Has the machine crash before one of the next operations on its disk that change it: a save point. */

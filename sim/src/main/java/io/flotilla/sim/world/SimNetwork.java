@@ -46,6 +46,11 @@ public final class SimNetwork {
 
     private long lateness;
 
+    /** By way, {@code from>to}. Other ways have no distance and no limit. */
+    private final Map<String, Link> links = new HashMap<>();
+
+    private record Link(long oneWayNanos, Bandwidth bandwidth) {}
+
     private record Acceptor(SimProcess process, Supplier<ConnectionHandler> handlers) {}
 
     public SimNetwork(SimWorld world) {
@@ -60,6 +65,13 @@ public final class SimNetwork {
     /** The network as a process on a host sees it. */
     Network port(SimProcess process, String host) {
         return new Port(process, host);
+    }
+
+    /** Puts distance between two hosts. In each direction, their connections share the bandwidth. */
+    public void setLink(String one, String other, long roundTripNanos, long bytesPerSecond) {
+        for (String way : List.of(one + ">" + other, other + ">" + one)) {
+            links.put(way, new Link(roundTripNanos / 2, new Bandwidth(world, bytesPerSecond)));
+        }
     }
 
     // ---- what faults do
@@ -159,7 +171,9 @@ public final class SimNetwork {
             if (!hasPower || random.nextBoolean()) {
                 end.sever();
             }
-            long notice = hasPower ? delay() : SimWorld.SECOND / 2 + random.nextLong(8 * SimWorld.SECOND);
+            long notice = hasPower
+                    ? delay() + distance(host, other.host())
+                    : SimWorld.SECOND / 2 + random.nextLong(8 * SimWorld.SECOND);
             disturb(host, other.host(), notice);
             whenFree(host, other.host(), notice, () -> {
                 end.sever();
@@ -189,16 +203,37 @@ public final class SimNetwork {
                 : delay;
     }
 
+    private Link link(String from, String to) {
+        return links.isEmpty() ? null : links.get(from + ">" + to);
+    }
+
+    private long distance(String from, String to) {
+        Link link = link(from, to);
+        return link == null ? 0 : link.oneWayNanos();
+    }
+
+    /** Runs {@code sent} when the bytes have left their host: at once, unless the link has a bandwidth. */
+    void transmit(SimConnection from, int bytes, Runnable sent) {
+        Link link = link(from.host(), from.other().host());
+        if (link == null) {
+            sent.run();
+        } else {
+            link.bandwidth().transfer(bytes, sent);
+        }
+    }
+
     /** When what is sent now arrives: after what was sent before it. */
     long arrival(SimConnection from, long previous) {
-        return Math.max(previous + 1, world.now() + delay());
+        return Math.max(
+                previous + 1,
+                world.now() + delay() + distance(from.host(), from.other().host()));
     }
 
     /** One end has closed; the other hears of it after what was sent before. */
     void hangUp(SimConnection end) {
         connections.remove(end);
         SimConnection other = end.other();
-        whenFree(end.host(), other.host(), 2 * baseDelay + lateness, () -> {
+        whenFree(end.host(), other.host(), 2 * baseDelay + lateness + distance(end.host(), other.host()), () -> {
             other.sever();
             other.lost("closed by the other side");
             connections.remove(other);
@@ -208,7 +243,7 @@ public final class SimNetwork {
     private void connect(
             SimProcess process, String host, InetSocketAddress address, SimLoop loop, ConnectionHandler handler) {
         String target = address.getHostString();
-        world.after(delay(), () -> {
+        world.after(delay() + 2 * distance(host, target), () -> {
             if (!process.isAlive()) {
                 return;
             }

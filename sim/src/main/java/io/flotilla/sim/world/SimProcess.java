@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,6 +33,10 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
     private boolean halted;
     /** Nothing that blocks comes to an end. */
     private boolean diskHangs;
+
+    private BooleanSupplier suspendsTasks = () -> false;
+    /** The blocking task that runs now, if it can suspend itself; otherwise null. */
+    private Coroutine running;
 
     private Runnable observer = () -> {};
     private SimLoop lastLoop;
@@ -255,16 +261,58 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
         return objectStore == null ? blocking() : task -> world.after(objectStore.nextDelay(), () -> runBlocking(task));
     }
 
+    /** While this holds, new blocking tasks can {@link #suspend}. That costs two thread switches for each. */
+    void suspendTasksIf(BooleanSupplier condition) {
+        suspendsTasks = condition;
+    }
+
+    boolean canSuspend() {
+        return running != null;
+    }
+
+    /** Blocks the calling task until an event runs what {@code planResume} is given. The task of a dead process only unwinds. */
+    void suspend(Consumer<Runnable> planResume) {
+        Coroutine task = running;
+        if (alive) {
+            if (task == null) {
+                throw new IllegalStateException("an event loop waits for the disk");
+            }
+            planResume.accept(() -> whenDiskRuns(() -> resume(task)));
+            world.suspended().put(task, this);
+            task.suspend();
+            world.suspended().remove(task);
+        }
+        if (!alive) {
+            throw new SimCrash();
+        }
+    }
+
+    private void resume(Coroutine task) {
+        running = task;
+        task.resume();
+        running = null;
+    }
+
     private void runBlocking(Runnable task) {
+        whenDiskRuns(() -> {
+            if (suspendsTasks.getAsBoolean()) {
+                resume(new Coroutine(() -> run(task)));
+            } else {
+                run(task);
+            }
+        });
+    }
+
+    private void whenDiskRuns(Runnable step) {
         if (!alive) {
             return;
         }
         if (halted || diskHangs) {
-            heldBack.add(() -> runBlocking(task));
+            heldBack.add(() -> whenDiskRuns(step));
             return;
         }
         world.enter(this, null);
-        run(task);
+        step.run();
         world.enter(null, null);
         ran(null);
     }

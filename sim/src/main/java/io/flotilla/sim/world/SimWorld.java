@@ -1,5 +1,7 @@
 package io.flotilla.sim.world;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -9,7 +11,7 @@ import java.util.random.RandomGenerator;
  * Time and chance of one simulation. Things happen one at a time, in the order of their moments and, within one, in the order
  * they were planned; the same seed gives the same sequence. For one thread.
  */
-public final class SimWorld {
+public final class SimWorld implements AutoCloseable {
     public static final long MILLIS = 1_000_000;
     public static final long SECOND = 1_000 * MILLIS;
 
@@ -18,6 +20,7 @@ public final class SimWorld {
     private final EventQueue events = new EventQueue();
     private final SplittableRandom seeds;
     private final Trace trace;
+    private final Map<Coroutine, SimProcess> suspended = new LinkedHashMap<>();
     private long now;
     private long happened;
     private SimProcess current;
@@ -104,6 +107,22 @@ public final class SimWorld {
 
     SimLoop currentLoop() {
         return currentLoop;
+    }
+
+    /** The tasks that wait halfway, each on a thread. */
+    Map<Coroutine, SimProcess> suspended() {
+        return suspended;
+    }
+
+    /** Kills the processes that have suspended tasks, whose threads would otherwise keep the whole simulation in memory. */
+    @Override
+    public void close() {
+        new LinkedHashMap<>(suspended).forEach((task, process) -> {
+            process.die();
+            enter(process, null);
+            task.resume();
+        });
+        enter(null, null);
     }
 
     /** The first thing found wrong is what the simulation fails with. */

@@ -1,0 +1,27 @@
+package io.flotilla.sim.world;
+
+import org.jspecify.annotations.NullMarked;
+
+/** The capacity of a disk, or of one direction of a link. Concurrent transfers take turns, so a small one can overtake a large one. */
+@NullMarked
+final class Bandwidth {
+    private static final int TURN_BYTES = 16 << 10;
+
+    private final SimWorld world;
+    private final long bytesPerSecond;
+
+    /** When the last turn that was granted ends. */
+    private long freeAt;
+
+    Bandwidth(SimWorld world, long bytesPerSecond) {
+        this.world = world;
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Runs {@code done} in an event of its own, once the last byte has passed. */
+    void transfer(long bytes, Runnable done) {
+        long turn = Math.min(bytes, TURN_BYTES);
+        freeAt = Math.max(freeAt, world.now()) + turn * SimWorld.SECOND / bytesPerSecond;
+        world.after(freeAt - world.now(), turn == bytes ? done : () -> transfer(bytes - turn, done));
+    }
+}
