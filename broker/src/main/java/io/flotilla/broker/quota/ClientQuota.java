@@ -50,17 +50,16 @@ public final class ClientQuota {
     }
 
     /**
-     * Returns how many bytes of records a fetch may return: one window's worth, or 0 while the client should be pausing. A fetch pays
+     * Returns how many bytes of records a fetch may return: one window's worth, or during a debt what {@link FetchShares} allows. A fetch pays
      * afterwards, so a batch larger than the window still gets through.
      */
-    int fetchBytes() {
+    int fetchBytes(long connectionId) {
         Limit limit = limit(QuotaKey.FETCH);
         if (limit == null) {
             return Integer.MAX_VALUE;
         }
-        return quotas.buckets().of(limit).pauseMs() > 0
-                ? 0
-                : (int) (limit.perSecond() * quotas.windows().clientMs() / 1000);
+        int windowBytes = (int) (limit.perSecond() * quotas.windows().clientMs() / 1000);
+        return quotas.fetchShares().allowedBytes(quotas.buckets().of(limit), connectionId, windowBytes);
     }
 
     private long reported(Limit limit, long pauseMs) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class Quotas {
     private final QuotaWindows windows;
     private final Buckets buckets;
+    private final FetchShares fetchShares;
     private final QuotaMetrics metrics;
     private final ConnectionRate connectionRate;
     private volatile QuotaTable table = QuotaTable.EMPTY;
@@ -18,6 +19,7 @@ public final class Quotas {
     public Quotas(QuotaWindows windows, Clock clock, Metrics metrics) {
         this.windows = windows;
         this.buckets = new Buckets(clock, windows);
+        this.fetchShares = new FetchShares(clock);
         this.metrics = new QuotaMetrics(metrics, clock);
         this.connectionRate = new ConnectionRate(buckets, this.metrics, windows, clock);
         metrics.gauge("flotilla_quota_buckets", "Token buckets kept for clients that have a quota")
@@ -48,8 +50,8 @@ public final class Quotas {
     }
 
     /** Returns how many bytes of records a client's fetch may return now; see {@link ClientQuota#fetchBytes}. */
-    public int fetchBytes(Principal principal, @Nullable String clientId) {
-        return isEmpty() ? Integer.MAX_VALUE : of(principal, clientId).fetchBytes();
+    public int fetchBytes(Principal principal, @Nullable String clientId, long connectionId) {
+        return isEmpty() ? Integer.MAX_VALUE : of(principal, clientId).fetchBytes(connectionId);
     }
 
     /**
@@ -80,6 +82,10 @@ public final class Quotas {
 
     Buckets buckets() {
         return buckets;
+    }
+
+    FetchShares fetchShares() {
+        return fetchShares;
     }
 
     QuotaMetrics metrics() {

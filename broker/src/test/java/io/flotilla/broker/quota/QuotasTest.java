@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.security.Principal;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which quota applies to a client, and who shares it. */
 class QuotasTest {
@@ -43,18 +46,20 @@ class QuotasTest {
             test.set(order.get(i), FETCH, 100 + i);
         }
         for (int i = 0; i < order.size(); i++) {
-            assertThat(quotas.fetchBytes(ALICE, "app")).as("%s", order.get(i)).isEqualTo(100 + i);
+            assertThat(quotas.fetchBytes(ALICE, "app", 1))
+                    .as("%s", order.get(i))
+                    .isEqualTo(100 + i);
             test.remove(order.get(i), FETCH);
         }
-        assertThat(quotas.fetchBytes(ALICE, "app")).isEqualTo(Integer.MAX_VALUE);
+        assertThat(quotas.fetchBytes(ALICE, "app", 1)).isEqualTo(Integer.MAX_VALUE);
     }
 
     @Test
     void eachKeyHasItsOwnPrecedence() {
         test.set(entity("alice", "app"), PRODUCE, 1);
         test.set(entity(null, DEFAULT), FETCH, 7);
-        assertThat(quotas.fetchBytes(ALICE, "app")).isEqualTo(7);
-        assertThat(quotas.fetchBytes(ALICE, null)).isEqualTo(7);
+        assertThat(quotas.fetchBytes(ALICE, "app", 1)).isEqualTo(7);
+        assertThat(quotas.fetchBytes(ALICE, null, 1)).isEqualTo(7);
     }
 
     @Test
@@ -82,6 +87,41 @@ class QuotasTest {
         test.set(entity("alice", null), PRODUCE, 2);
         test.set(entity("alice", null), PRODUCE, 1);
         assertThat(produce("alice", "a", 1)).isZero();
+    }
+
+    /** Each consumer fetches all it may, pauses as told, and then needs its round trip. Only the first has large batches. */
+    @ParameterizedTest
+    @CsvSource({"2, 100, 1, 0.4", "2, 400, 1, 0.3", "20, 10, 1, 0.035", "2, 100, 5000, 0.08"})
+    void consumersAtAnyDistanceShareAQuota(int consumers, int msApart, int firstsBatchBytes, double minShare) {
+        test.set(entity("alice", null), FETCH, 1000);
+        long[] fetched = new long[consumers];
+        long[] nextFetchMs = new long[consumers];
+        for (int ms = 0; ms < 100_000; ms++) {
+            for (int i = 0; i < consumers; i++) {
+                if (nextFetchMs[i] <= ms) {
+                    int allowed = quotas.fetchBytes(ALICE, "app", i);
+                    int bytes = i == 0 && allowed > 0 ? Math.max(allowed, firstsBatchBytes) : allowed;
+                    fetched[i] += bytes;
+                    nextFetchMs[i] = ms + quotas.of(ALICE, "app").record(FETCH, bytes) + (long) i * msApart;
+                }
+            }
+            loop.advance(1);
+        }
+        assertThat(LongStream.of(fetched).sum()).isBetween(95_000L, 110_000L);
+        assertThat(LongStream.of(fetched)).allMatch(bytes -> bytes >= minShare * 100_000);
+    }
+
+    @Test
+    void reconnectingEvadesNoPauseAndTheSharesOfClosedConnectionsExpire() {
+        test.set(entity("alice", null), FETCH, 1000);
+        quotas.of(ALICE, "app").record(FETCH, 2000);
+        for (int connection = 1; connection <= 10; connection++) {
+            assertThat(quotas.fetchBytes(ALICE, "app", connection)).isZero();
+        }
+        quotas.of(ALICE, "app").record(FETCH, 60_000);
+        assertThat(quotas.fetchBytes(ALICE, "app", 1)).isEqualTo(100);
+        loop.advance(20_000);
+        assertThat(quotas.fetchBytes(ALICE, "app", 1)).isEqualTo(1000);
     }
 
     @Test

@@ -100,7 +100,8 @@ class ThrottleTest {
 
     /** Like the real handler: as many batches as the quota allows, and at least one unless it allows nothing. */
     private ApiMessage fetched(RequestContext context) {
-        int allowed = Math.min(1 << 20, test.quotas.fetchBytes(context.principal(), context.clientId()));
+        int allowed = Math.min(
+                1 << 20, test.quotas.fetchBytes(context.principal(), context.clientId(), context.connectionId()));
         int bytes = allowed == 0 ? 0 : Math.max(1, allowed / batchBytes) * batchBytes;
         servedBytes += bytes;
         workedNanos += fetchNanos;

@@ -90,7 +90,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                                     Math.min(
                                             fetchMaxBytes,
                                             context.maxFetchBytes().getAsInt()))),
-                    quotas.fetchBytes(context.principal(), context.clientId()));
+                    quotas.fetchBytes(context.principal(), context.clientId(), context.connectionId()));
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
             int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
             CompletableFuture<FetchResponse> response =

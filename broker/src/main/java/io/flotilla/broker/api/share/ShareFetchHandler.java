@@ -148,7 +148,7 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
                         Math.min(
                                 request.maxBytes(),
                                 Math.min(fetchMaxBytes, context.maxFetchBytes().getAsInt()))),
-                quotas.fetchBytes(context.principal(), context.clientId()));
+                quotas.fetchBytes(context.principal(), context.clientId(), context.connectionId()));
         return new ShareFetch.Limits(
                 request.maxRecords(),
                 request.shareAcquireMode() == RECORD_LIMIT,
