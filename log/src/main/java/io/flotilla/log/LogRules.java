@@ -13,6 +13,11 @@ public class LogRules {
 
     LogRules() {}
 
+    /** A flush round writes only what the disk manages in a short time. Otherwise one busy log would stop the others, and the votes. */
+    public boolean boundsFlushRounds() {
+        return true;
+    }
+
     /** Where what is known of producers ends when the log is cut: with the log. Else the next batch counts as a repetition. */
     long forgetSequencesFrom(long cutIndex) {
         return cutIndex;

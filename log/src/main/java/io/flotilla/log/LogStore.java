@@ -7,6 +7,7 @@ import io.flotilla.log.model.GroupId;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.log.write.OpenSegments;
+import io.flotilla.log.write.WriteProgress;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,7 +51,7 @@ public record LogStore(
         return cachedBytes.get() > MOST_CACHED_BYTES;
     }
 
-    LogWriter writer(GroupId id, Executor loop, LogWriter.Progress progress) {
+    LogWriter writer(GroupId id, Executor loop, WriteProgress progress) {
         return new LogWriter(id, files, flusher, openSegments, loop, progress);
     }
 

@@ -1,5 +1,7 @@
 package io.flotilla.log;
 
+import io.flotilla.log.flush.DiskLoad;
+import io.flotilla.log.flush.Priority;
 import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.LogConfig;
@@ -16,6 +18,7 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.log.write.LogWriter;
+import io.flotilla.log.write.WriteProgress;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Set;
@@ -89,6 +92,23 @@ public final class PartitionLog extends LogView {
             committed(state().committedIndex());
             // Those that the last stop kept from going.
             retention.removeOldSegments();
+        }
+    }
+
+    /** What this log's directory has measured of its disk. Any thread. */
+    public DiskLoad diskLoad() {
+        return store.flusher().load();
+    }
+
+    /** Has a busy disk serve this log before users' logs from now on, even while it catches up. */
+    public void markInternal() {
+        writer.setPriority(Priority.INTERNAL);
+    }
+
+    /** Whether no commit waits for this log's writes, so that a busy disk serves the other logs first. */
+    public void setCatchingUp(boolean catchingUp) {
+        if (writer.priority() != Priority.INTERNAL) {
+            writer.setPriority(catchingUp ? Priority.CATCH_UP : Priority.RECORDS);
         }
     }
 
@@ -474,7 +494,7 @@ public final class PartitionLog extends LogView {
     }
 
     /** What the background reports, on the loop. */
-    private final class Progress implements LogWriter.Progress {
+    private final class Progress implements WriteProgress {
         @Override
         public void done(int ofGeneration, long lastIndex, int term, boolean synced) {
             if (ofGeneration != disk().generation() || !isUsable()) {

@@ -73,6 +73,7 @@ final class DirectoriesWorkload {
                     tasks.background,
                     tasks.background,
                     UnpooledByteBufAllocator.DEFAULT,
+                    () -> 0,
                     LogRules.LOG);
             directories[i].setRedoBytes(redoBytes);
         }

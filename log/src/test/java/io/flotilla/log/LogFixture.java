@@ -48,6 +48,9 @@ public final class LogFixture {
     public PartitionLog log;
     public RecoveryReport report;
     public long now = 1_000_000;
+    /** The clock that times the disk. */
+    public long nanos;
+
     public boolean hasPeers;
     /** Somebody has said that the log is to go on without what is damaged. */
     public boolean acceptsLosses;
@@ -89,7 +92,14 @@ public final class LogFixture {
 
     public OpenResult tryOpen() throws IOException {
         directory = LogDirectory.open(
-                files, root, IDENTITY, tasks.background, tasks.background, UnpooledByteBufAllocator.DEFAULT, rules);
+                files,
+                root,
+                IDENTITY,
+                tasks.background,
+                tasks.background,
+                UnpooledByteBufAllocator.DEFAULT,
+                () -> nanos,
+                rules);
         directory.setRedoBytes(redoBytes);
         directory.setRecheckMs(recheckMs);
         return checksInFull

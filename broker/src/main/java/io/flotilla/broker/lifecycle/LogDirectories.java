@@ -134,6 +134,7 @@ public final class LogDirectories {
                 environment.scheduler().newDiskPool(),
                 environment.scheduler().newSyncPool(),
                 environment.allocator(),
+                environment.clock()::nanoTime,
                 rules);
     }
 

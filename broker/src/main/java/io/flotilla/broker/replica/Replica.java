@@ -8,6 +8,7 @@ import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.membership.Goal;
 import io.flotilla.broker.membership.Membership;
 import io.flotilla.broker.membership.Reconciler;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.produce.ForcedSyncs;
 import io.flotilla.broker.replica.produce.ProduceResult;
@@ -117,6 +118,9 @@ public final class Replica extends ReplicaView {
         events.addListeners(startListeners);
         long firstIndex = log.firstIndex();
         log.start(shard.loop(), new DiskEvents());
+        if (TopicNames.isInternal(log.id().topic()) || log.id().topic().equals(TopicNames.CLUSTER_METADATA)) {
+            log.markInternal();
+        }
         configureDurability();
         // Not before: it may have taken in only now that records are deleted.
         publishPositions();

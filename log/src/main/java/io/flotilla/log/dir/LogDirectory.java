@@ -2,7 +2,9 @@ package io.flotilla.log.dir;
 
 import io.flotilla.log.LogRules;
 import io.flotilla.log.PacedRemovals;
+import io.flotilla.log.flush.BackgroundPace;
 import io.flotilla.log.flush.DirectorySync;
+import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.NoSpaceException;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +55,7 @@ public final class LogDirectory {
     private final Path path;
     private final Executor blocking;
     private final Flusher flusher;
+    private final BackgroundPace background;
     private final DirectoryRedo redo;
     private final SpaceWatch space;
     private final OpenLogs open;
@@ -70,6 +74,7 @@ public final class LogDirectory {
             Executor blocking,
             Executor syncing,
             ByteBufAllocator allocator,
+            LongSupplier nanoTime,
             LogRules rules)
             throws IOException {
         this.files = new OpenFiles(files, MOST_OPEN_FILES);
@@ -77,7 +82,8 @@ public final class LogDirectory {
         this.blocking = blocking;
         this.identity = new DirectoryIdentity(this.files, path);
         this.notes = new DirectoryNotes(this.files, path);
-        this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, this::fenced);
+        this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, nanoTime, rules.boundsFlushRounds(), this::fenced);
+        this.background = new BackgroundPace(nanoTime);
         this.redo = new DirectoryRedo(this.files, path, flusher, syncing);
         this.removals = new PacedRemovals(this.files, blocking);
         this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals, identity::formatVersion);
@@ -95,7 +101,7 @@ public final class LogDirectory {
      */
     public static LogDirectory open(FileSystem files, Path path, MetaProperties identity, Executor blocking)
             throws IOException {
-        return open(files, path, identity, blocking, blocking, PooledByteBufAllocator.DEFAULT, LogRules.LOG);
+        return open(files, path, identity, blocking, blocking, PooledByteBufAllocator.DEFAULT, () -> 0, LogRules.LOG);
     }
 
     /**
@@ -103,6 +109,7 @@ public final class LogDirectory {
      *
      * @param syncing runs the writes and syncs, so that slow reads on {@code blocking} cannot delay them
      * @param allocator where buffers for what is read come from
+     * @param nanoTime a monotonic clock, to measure the disk; the shorter form takes the disk for infinitely fast
      * @param rules {@link LogRules#LOG}, except in tests of the checkers
      */
     public static LogDirectory open(
@@ -112,14 +119,15 @@ public final class LogDirectory {
             Executor blocking,
             Executor syncing,
             ByteBufAllocator allocator,
+            LongSupplier nanoTime,
             LogRules rules)
             throws IOException {
         if (!files.exists(path.resolve(MetaProperties.FILE))) {
             SmallFiles.createDirectories(files, path);
         }
-        LogDirectory directory = new LogDirectory(files, path, blocking, syncing, allocator, rules);
+        LogDirectory directory = new LogDirectory(files, path, blocking, syncing, allocator, nanoTime, rules);
         try {
-            directory.load(identity);
+            directory.recover(identity);
         } catch (IOException | RuntimeException e) {
             directory.identity.release();
             throw e;
@@ -127,7 +135,7 @@ public final class LogDirectory {
         return directory;
     }
 
-    private void load(MetaProperties expected) throws IOException {
+    private void recover(MetaProperties expected) throws IOException {
         boolean used = identity.check(expected);
         stop = new StopNote(files, path);
         inventory = new LogInventory(files, path, removals);
@@ -291,12 +299,28 @@ public final class LogDirectory {
     /** Notices whether the disk gets anything done, and which files are idle. To be called every second, by one thread at a time. Does not block. */
     public void watch() {
         flusher.watch();
+        background.update(load());
         open.segments().tick();
     }
 
     /** Whether something is to be written here, and nothing has been for a long time. Does not block. */
     public boolean isHanging() {
         return flusher.isHanging();
+    }
+
+    /** Bytes that the logs here have yet to write. Does not block. */
+    public long queuedBytes() {
+        return flusher.queuedBytes();
+    }
+
+    /** What writes have shown of the disk. Does not block. */
+    public DiskLoad load() {
+        return flusher.load();
+    }
+
+    /** The pace for work on this disk that no client waits for. Does not block. */
+    public BackgroundPace background() {
+        return background;
     }
 
     /** Size in bytes of the disk this directory is on. */

@@ -6,7 +6,6 @@ import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.redo.RedoJournal;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * as there is work that somebody waits for and no round, and under load each sync covers many appends. Within a round several
  * targets are written and synced at a time, because a disk commits them together; those with only a little to write share one
  * sync, of the redo journal ({@link SharedFlush}). No commit waits for a timer.
+ *
+ * <p>A round is bounded in time: the {@link DiskMeter} says how much the disk writes in that time, and the {@link FairQueue} whose
+ * bytes those are.
  *
  * <p>The first failed write or sync fences the directory for good: what a later success would mean is unknown (Rebello et
  * al., ATC 2020). A shortage is no such failure, of space on the disk or of files that can be opened: the operation that meets
@@ -41,9 +44,6 @@ public final class Flusher {
 
     /** For a disk that hangs, or is full, each of thousands of logs would keep megabytes in memory. */
     private static final long MOST_QUEUED_BYTES = 128L << 20;
-
-    /** A disk that is merely busy comes to an end with something in this time. */
-    private static final int HANGING_SECONDS = 10;
 
     private final Path directory;
     private final Executor executor;
@@ -61,11 +61,10 @@ public final class Flusher {
     /** What could not be done until now, and of what there was too little, in an order that does not change from run to run. */
     private final Map<FlushTarget, ShortageException> stalled = Collections.synchronizedMap(new LinkedHashMap<>());
 
-    /** Parts of rounds that were done, and how many there were when {@link #watch} last looked. */
-    private final AtomicInteger done = new AtomicInteger();
-
-    private int doneBefore;
-    private volatile int idleSeconds;
+    private final FairQueue queue = new FairQueue();
+    private final DiskMeter meter;
+    private final HangWatch hangs;
+    private final boolean bounded;
 
     private final AtomicReference<LogFailure> failure = new AtomicReference<>();
     private volatile RedoJournal redo;
@@ -76,9 +75,20 @@ public final class Flusher {
      * @param directory for messages
      * @param executor where rounds run; its tasks block on the disk
      * @param concurrency most targets written at a time, at least 1
+     * @param nanoTime a monotonic clock, which times the rounds
+     * @param bounded true, except in tests of the checkers
      * @param onFence told once, on any thread, when the directory fails
      */
-    public Flusher(Path directory, Executor executor, int concurrency, Consumer<LogFailure> onFence) {
+    public Flusher(
+            Path directory,
+            Executor executor,
+            int concurrency,
+            LongSupplier nanoTime,
+            boolean bounded,
+            Consumer<LogFailure> onFence) {
+        this.meter = new DiskMeter(nanoTime);
+        this.hangs = new HangWatch(directory, LOG);
+        this.bounded = bounded;
         this.directory = directory;
         this.executor = executor;
         this.concurrency = concurrency;
@@ -95,7 +105,7 @@ public final class Flusher {
         return redo;
     }
 
-    /** Has the target flushed, in the next round. Does not block. */
+    /** Has the target flushed, in the next round that has time for it. Does not block. */
     public void markDirty(FlushTarget target) {
         if (enqueue(target)) {
             startRound();
@@ -132,12 +142,28 @@ public final class Flusher {
 
     /** Whether logs may take in more that can as well come later: not while much waits for a disk that gets nothing done. */
     public boolean hasRoom() {
-        return queuedBytes.get() <= MOST_QUEUED_BYTES || idleSeconds == 0 && !isStalled();
+        return queuedBytes.get() <= MOST_QUEUED_BYTES || hangs.idleSeconds() == 0 && !isStalled();
     }
 
     /** Whether so much waits to be written that leaders should slow their producers down. */
     public boolean isBehind() {
         return queuedBytes.get() > MOST_QUEUED_BYTES;
+    }
+
+    /** A target has completed a sync of so many bytes. */
+    public void synced(long bytes) {
+        meter.synced(bytes);
+        hangs.progressed();
+    }
+
+    /** Bytes that the logs have yet to write. */
+    public long queuedBytes() {
+        return queuedBytes.get();
+    }
+
+    /** What the rounds have measured. Does not block. */
+    public DiskLoad load() {
+        return meter.load();
     }
 
     /** Why the directory is fenced, or null. */
@@ -191,6 +217,7 @@ public final class Flusher {
         int begun = 0;
         Round round = joined == null ? nextRound() : joined;
         while (round != null && round.work()) {
+            meter.endRound();
             if (++begun == MOST_ROUNDS_IN_A_ROW) {
                 executor.execute(() -> work(null));
                 return;
@@ -209,12 +236,16 @@ public final class Flusher {
             targets.forEach(target -> target.dirty.set(false));
             boolean sharing = redo != null && failure.get() == null && shared.take(targets, redo);
             if (sharing || !targets.isEmpty()) {
+                meter.beginRound(queue.plannedBytes(), queue.leftWork());
                 Round round = new Round(sharing, targets);
                 int helpers = Math.min(concurrency, round.parts()) - 1;
                 for (int i = 0; i < helpers; i++) {
                     executor.execute(() -> work(round));
                 }
                 return round;
+            }
+            if (!queue.isEmpty()) {
+                continue;
             }
             running.set(false);
             // Who marked something before that left it to this worker.
@@ -225,11 +256,10 @@ public final class Flusher {
     }
 
     private List<FlushTarget> takeDirty() {
-        List<FlushTarget> targets = new ArrayList<>();
         for (FlushTarget target = dirty.poll(); target != null; target = dirty.poll()) {
-            targets.add(target);
+            queue.add(target);
         }
-        return targets;
+        return queue.take(bounded ? meter.budget() : Long.MAX_VALUE);
     }
 
     private void flushShared() {
@@ -237,8 +267,8 @@ public final class Flusher {
             attempt(target, true);
         }
         try {
-            if (failure.get() == null) {
-                shared.commit();
+            if (failure.get() == null && !shared.uncommitted().isEmpty()) {
+                synced(shared.commit());
             }
         } catch (ShortageException e) {
             LOG.debug("The redo journal of log directory {} cannot be written: {}", directory, e.getMessage());
@@ -307,24 +337,13 @@ public final class Flusher {
 
     /** Notices whether the disk gets anything done. To be called every second, by one thread at a time. Does not block. */
     public void watch() {
-        int now = done.get();
-        boolean wasHanging = isHanging();
-        idleSeconds = running.get() && now == doneBefore ? idleSeconds + 1 : 0;
-        doneBefore = now;
-        if (isHanging() && !wasHanging) {
-            LOG.error(
-                    "Log directory {} hangs: no write has completed for {} s. Leadership moves to"
-                            + " other brokers where possible. Check the disk and the kernel log",
-                    directory,
-                    HANGING_SECONDS);
-        } else if (wasHanging && !isHanging()) {
-            LOG.info("Log directory {} completes writes again", directory);
-        }
+        meter.sample();
+        hangs.tick(running.get());
     }
 
     /** Whether something is to be written, and nothing has been for a long time. */
     public boolean isHanging() {
-        return idleSeconds >= HANGING_SECONDS;
+        return hangs.isHanging();
     }
 
     /** Executors reject tasks only once the broker has stopped, which is no failure of the disk. */
@@ -367,7 +386,7 @@ public final class Flusher {
                 } else {
                     attempt(targets.get(sharing ? part - 1 : part), false);
                 }
-                done.incrementAndGet();
+                hangs.progressed();
                 ended = left.decrementAndGet() == 0;
             }
             return ended;

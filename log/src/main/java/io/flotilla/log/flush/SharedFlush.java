@@ -25,6 +25,7 @@ final class SharedFlush {
 
     private final TaskBatch reports = new TaskBatch();
     private RedoJournal redo;
+    private int bytes;
 
     /**
      * Takes those that can share a sync out of a round's targets, and those that turn out to have nothing to do.
@@ -36,7 +37,7 @@ final class SharedFlush {
         frame.clear();
         targets.clear();
         written.clear();
-        int bytes = 0;
+        bytes = 0;
         int left = 0;
         for (int i = 0; i < from.size(); i++) {
             FlushTarget target = from.get(i);
@@ -69,16 +70,15 @@ final class SharedFlush {
         }
     }
 
-    /** Makes durable what was written. */
-    void commit() throws IOException {
-        if (!written.isEmpty()) {
-            redo.commit(frame, written);
-            for (int i = 0; i < written.size(); i++) {
-                written.get(i).redone(reports);
-            }
-            written.clear();
-            reports.post();
+    /** Makes durable what was written, which must be something. Returns the bytes that it synced. */
+    long commit() throws IOException {
+        redo.commit(frame, written);
+        for (int i = 0; i < written.size(); i++) {
+            written.get(i).redone(reports);
         }
+        written.clear();
+        reports.post();
+        return bytes;
     }
 
     /** What was written and is not durable. */

@@ -2,6 +2,7 @@ package io.flotilla.log.meta;
 
 import io.flotilla.log.flush.FlushTarget;
 import io.flotilla.log.flush.Flusher;
+import io.flotilla.log.flush.Priority;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
@@ -254,6 +255,11 @@ public final class HardStateJournal extends FlushTarget {
     }
 
     @Override
+    protected Priority priority() {
+        return Priority.VOTES;
+    }
+
+    @Override
     protected void flush() throws IOException {
         List<Request> taken = new ArrayList<>();
         Set<GroupId> groups = new LinkedHashSet<>();
@@ -320,6 +326,7 @@ public final class HardStateJournal extends FlushTarget {
         }
         if (sync && synced < size) {
             handle.sync();
+            flusher.synced(size - synced);
             synced = size;
         }
         if (size > REWRITE_FROM_BYTES && size > REWRITE_AT_GARBAGE_FACTOR * JournalFrames.sizeOf(states.size())) {

@@ -16,9 +16,33 @@ import java.util.List;
 final class AppendGroup {
     private static final int MOST_BUFFERS = 512;
 
-    /** One of them; it holds a reference to the bytes. */
-    record Append(Segment segment, long position, ByteBuf bytes, int generation, long lastIndex, int term, int entries)
-            implements WriteQueue.Work {}
+    /**
+     * One of them; it holds a reference to the bytes.
+     *
+     * @param partial whether it may end inside a batch, so that writing it completes no entry
+     */
+    record Append(
+            Segment segment,
+            long position,
+            ByteBuf bytes,
+            int generation,
+            long lastIndex,
+            int term,
+            int entries,
+            boolean partial)
+            implements WriteQueue.Work {
+        /** The first bytes, with a reference of their own. */
+        Append head(int length) {
+            ByteBuf head = bytes.retainedSlice(bytes.readerIndex(), length);
+            return new Append(segment, position, head, generation, lastIndex - entries, term, 0, true);
+        }
+
+        /** What follows the {@link #head}, with a reference of its own. */
+        Append after(int length) {
+            ByteBuf rest = bytes.retainedSlice(bytes.readerIndex() + length, bytes.readableBytes() - length);
+            return new Append(segment, position + length, rest, generation, lastIndex, term, entries, false);
+        }
+    }
 
     private final List<Append> appends = new ArrayList<>();
     private ByteBuffer[] buffers = new ByteBuffer[2];
@@ -46,6 +70,16 @@ final class AppendGroup {
 
     Append last() {
         return appends.get(appends.size() - 1);
+    }
+
+    /** The last append that completes entries, or else {@code fallback}. */
+    Append lastComplete(Append fallback) {
+        for (int i = appends.size() - 1; i >= 0; i--) {
+            if (!appends.get(i).partial()) {
+                return appends.get(i);
+            }
+        }
+        return fallback;
     }
 
     /** Whether another append is too much for a write of so many bytes, or of another segment. */

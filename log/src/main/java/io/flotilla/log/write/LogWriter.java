@@ -1,6 +1,7 @@
 package io.flotilla.log.write;
 
 import io.flotilla.log.flush.Flusher;
+import io.flotilla.log.flush.Priority;
 import io.flotilla.log.flush.RedoTarget;
 import io.flotilla.log.flush.TurnFlush;
 import io.flotilla.log.fs.ShortageException;
@@ -42,27 +43,17 @@ public final class LogWriter extends RedoTarget {
     /** Most bytes that wait for others to be written with. */
     private static final int MOST_PATIENT_BYTES = 1 << 20;
 
-    /** Hears on the loop what was done. */
-    public interface Progress {
-        /**
-         * All appends and steps up to the one that ended at this entry are done.
-         *
-         * @param generation as given with the append
-         * @param synced false if the bytes are written only, as with write caching
-         */
-        void done(int generation, long lastIndex, int term, boolean synced);
-
-        /** The directory failed; nothing more will be done. */
-        void failed(LogFailure failure);
-    }
+    /** What a place in the redo journal's frame costs, in bytes. */
+    private static final int REDO_COST_BYTES = 2 << 10;
 
     private final GroupId id;
     private final LogFiles files;
     private final Flusher flusher;
     private final Executor loop;
-    private final Progress progress;
+    private final WriteProgress progress;
     private final LogSteps steps;
     private final WriteQueue queue;
+    private volatile Priority priority = Priority.RECORDS;
     private volatile boolean caching;
     private volatile long syncInterval = Long.MAX_VALUE;
     private volatile long mustSyncIndex;
@@ -77,6 +68,7 @@ public final class LogWriter extends RedoTarget {
     private final ActiveFile file;
     private final AppendGroup group = new AppendGroup();
     private long unsyncedEntries;
+    /** The last complete append among the unsynced bytes, or null. */
     private Append lastWritten;
 
     /** Some of the unsynced bytes must not be reported before they are synced. */
@@ -88,7 +80,12 @@ public final class LogWriter extends RedoTarget {
 
     /** @param id whose log it is */
     public LogWriter(
-            GroupId id, LogFiles files, Flusher flusher, OpenSegments openSegments, Executor loop, Progress progress) {
+            GroupId id,
+            LogFiles files,
+            Flusher flusher,
+            OpenSegments openSegments,
+            Executor loop,
+            WriteProgress progress) {
         this.id = id;
         this.files = files;
         this.flusher = flusher;
@@ -126,8 +123,29 @@ public final class LogWriter extends RedoTarget {
     }
 
     /** Bytes queued and not yet written. */
+    @Override
     public long queuedBytes() {
         return queue.bytes();
+    }
+
+    /** Sets the priority of all queued work, from the next round on. Any thread. */
+    public void setPriority(Priority priority) {
+        this.priority = priority;
+    }
+
+    @Override
+    public Priority priority() {
+        return priority;
+    }
+
+    @Override
+    protected long overheadBytes() {
+        long bytes = queue.bytes();
+        boolean onlySteps = bytes == 0;
+        if (onlySteps || file.unsyncedBytes() + bytes > MOST_UNSYNCED_BYTES) {
+            return SYNC_COST_BYTES + file.journaledBytes() + file.unsyncedBytes();
+        }
+        return fitsRedo(bytes) ? REDO_COST_BYTES : SYNC_COST_BYTES + file.journaledBytes();
     }
 
     /** Queues a step; what was queued before is durable when it runs. */
@@ -193,7 +211,7 @@ public final class LogWriter extends RedoTarget {
 
     /**
      * Has nothing more written, because the log is to be deleted, and what is queued must not keep a full disk full; or because it cannot be
-     * written. It is dropped in the next round, and {@link Progress#failed} called, as if the directory had failed for this log alone.
+     * written. It is dropped in the next round, and {@link WriteProgress#failed} called, as if the directory had failed for this log alone.
      */
     public void discard(LogFailure why) {
         discarded = why;
@@ -221,20 +239,7 @@ public final class LogWriter extends RedoTarget {
         file.beginFlush();
         try {
             group.restoreBuffers();
-            for (Work work = queue.next(); work != null; work = queue.next()) {
-                queue.begin(work);
-                if (work instanceof Append append) {
-                    if (group.isFullFor(append, MOST_UNSYNCED_BYTES)) {
-                        writeGroup();
-                    }
-                    group.add(append);
-                } else {
-                    writeGroup();
-                    sync();
-                    ((Change) work).step().run();
-                }
-                queue.finishCurrent();
-            }
+            boolean drained = drain(allowance() - group.bytes());
             writeGroup();
             if (!caching || syncDue) {
                 syncAppends();
@@ -243,6 +248,9 @@ public final class LogWriter extends RedoTarget {
                 // The files that make way for it close in the next round, and this one may open thousands.
                 sync();
                 file.close();
+            }
+            if (!drained) {
+                kick();
             }
         } catch (ShortageException e) {
             group.forgetBuffers();
@@ -253,6 +261,34 @@ public final class LogWriter extends RedoTarget {
             drop();
             throw e;
         }
+    }
+
+    /** Runs steps and groups appends, up to so many bytes. Returns whether that emptied the queue. */
+    private boolean drain(long maxBytes) throws IOException {
+        long left = maxBytes;
+        for (Work work = queue.next(); work != null; work = queue.next()) {
+            queue.begin(work);
+            if (work instanceof Append append) {
+                if (group.isFullFor(append, MOST_UNSYNCED_BYTES)) {
+                    writeGroup();
+                }
+                if (append.bytes().readableBytes() > left) {
+                    if (left > 0) {
+                        // To recovery, a batch that lacks its end is an interrupted write.
+                        group.add(queue.split(append, (int) left));
+                    }
+                    return false;
+                }
+                left -= append.bytes().readableBytes();
+                group.add(append);
+            } else {
+                writeGroup();
+                sync();
+                ((Change) work).step().run();
+            }
+            queue.finishCurrent();
+        }
+        return true;
     }
 
     /** The directory works, and so do its other logs. */
@@ -280,13 +316,13 @@ public final class LogWriter extends RedoTarget {
         group.write(file.open(group.first().segment().baseOffset()));
         file.addUnsynced(group.bytes());
         unsyncedEntries += group.entries();
-        lastWritten = group.last();
+        lastWritten = group.lastComplete(lastWritten);
         syncDue |= group.first().lastIndex() - group.first().entries() < mustSyncIndex;
         releaseGroup();
         if (caching && unsyncedEntries >= syncInterval) {
             syncAppends();
         } else if (caching && !syncDue) {
-            report(lastWritten, false);
+            reportWritten(false);
         }
     }
 
@@ -318,7 +354,11 @@ public final class LogWriter extends RedoTarget {
             bytes += append.bytes().readableBytes();
             redoAppends++;
         }
-        return bytes <= MOST_REDO_BYTES && file.journaledBytes() + bytes <= MOST_OWED_BYTES ? bytes : NOT_BY_REDO;
+        return fitsRedo(bytes) ? bytes : NOT_BY_REDO;
+    }
+
+    private boolean fitsRedo(long bytes) {
+        return bytes <= MOST_REDO_BYTES && file.journaledBytes() + bytes <= MOST_OWED_BYTES;
     }
 
     @Override
@@ -382,12 +422,15 @@ public final class LogWriter extends RedoTarget {
             file.sync();
             unsyncedEntries = 0;
             syncDue = false;
-            report(lastWritten, true);
+            reportWritten(true);
+            lastWritten = null;
         }
     }
 
-    private void report(Append done, boolean synced) {
-        LazyExecutor.submit(loop, reportOf(done, synced), isAwaited);
+    private void reportWritten(boolean synced) {
+        if (lastWritten != null) {
+            LazyExecutor.submit(loop, reportOf(lastWritten, synced), isAwaited);
+        }
     }
 
     private Runnable reportOf(Append done, boolean synced) {

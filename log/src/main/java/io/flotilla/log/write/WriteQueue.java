@@ -34,7 +34,7 @@ final class WriteQueue implements Iterable<WriteQueue.Work> {
     /** Some work was dropped after a failure, so no later work may run. */
     private volatile boolean abandoned;
 
-    /** The work in progress, or the work that a shortage interrupted. Flushing thread only. */
+    /** The work in progress, or the work that a shortage or the end of a round interrupted. Flushing thread only. */
     private @Nullable Work current;
 
     WriteQueue(Flusher flusher) {
@@ -51,7 +51,8 @@ final class WriteQueue implements Iterable<WriteQueue.Work> {
                 generation,
                 chunk.lastIndex(),
                 chunk.term(),
-                (int) (chunk.lastIndex() - chunk.firstIndex() + 1)));
+                (int) (chunk.lastIndex() - chunk.firstIndex() + 1),
+                false));
     }
 
     /** Queues a step. The queue releases {@code buffer} if it drops the step. */
@@ -88,6 +89,14 @@ final class WriteQueue implements Iterable<WriteQueue.Work> {
     /** Keeps the work until {@link #finishCurrent}, so that {@link #next} returns it again after a shortage. */
     void begin(Work work) {
         current = work;
+    }
+
+    /** Takes the first bytes of the append in progress, and keeps the rest for {@link #next}. */
+    Append split(Append append, int length) {
+        Append head = append.head(length);
+        current = append.after(length);
+        append.bytes().release();
+        return head;
     }
 
     void finishCurrent() {

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FlusherTest {
     private final Tasks tasks = new Tasks();
     private final List<LogFailure> fences = new ArrayList<>();
-    private final Flusher flusher = new Flusher(Path.of("/d"), tasks.background, 3, fences::add);
+    private final Flusher flusher = new Flusher(Path.of("/d"), tasks.background, 3, () -> 0, true, fences::add);
 
     /** Counts what it is asked to do. */
     private static class Target extends FlushTarget {
@@ -228,7 +228,7 @@ class FlusherTest {
                 }
             });
         };
-        Flusher busy = new Flusher(Path.of("/d"), executor, 3, fences::add);
+        Flusher busy = new Flusher(Path.of("/d"), executor, 3, () -> 0, true, fences::add);
         if (withRedo) {
             busy.use(redoJournal());
         }

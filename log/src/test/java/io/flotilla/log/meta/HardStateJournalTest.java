@@ -46,7 +46,7 @@ class HardStateJournalTest {
     }
 
     private void open() throws IOException {
-        flusher = new Flusher(DIRECTORY, tasks.background, 4, failure -> {});
+        flusher = new Flusher(DIRECTORY, tasks.background, 4, () -> 0, true, failure -> {});
         journal = HardStateJournal.open(disk, DIRECTORY, flusher, lastStop, damage -> {
             heard = damage;
         });

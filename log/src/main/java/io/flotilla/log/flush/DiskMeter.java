@@ -1,0 +1,174 @@
+package io.flotilla.log.flush;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Times the flush rounds of a disk, and derives how many bytes the next one may write. Small rounds show the latency of a sync,
+ * and the others the bandwidth. Thread-safe; rounds do not overlap.
+ */
+@NullMarked
+final class DiskMeter {
+    /** A round writes for so many sync latencies, within the bounds below, so that syncs take a small part of the disk's time. */
+    private static final int LATENCIES_PER_ROUND = 4;
+
+    private static final long MIN_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long MIN_BUDGET = 32 << 10;
+    private static final long FIRST_BUDGET = 6 << 20;
+    private static final long MAX_BUDGET = 256 << 20;
+
+    private static final long SMALL_ROUND_BYTES = 64 << 10;
+    private static final int SMALL_ROUND_SYNCS = 16;
+
+    /** A saturated disk has no small rounds of its own, so one is forced after so many full ones. */
+    private static final int FULL_ROUNDS_PER_PROBE = 32;
+
+    private final LongSupplier nanoTime;
+    private final AtomicLong syncedBytes = new AtomicLong();
+    private final AtomicInteger syncs = new AtomicInteger();
+
+    private volatile long budget = FIRST_BUDGET;
+    private volatile long syncNanos;
+    private volatile double busyShare;
+    private volatile double saturatedShare;
+
+    // Touched by the thread that begins or ends a round.
+    private final long[] latencies = new long[3];
+    private int oldestLatency;
+    private int fullRounds;
+    private long plannedBytes;
+
+    /** Guards the fields below, which {@link #sample} shares with the rounds. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private boolean running;
+    private boolean full;
+    private long begunAtNanos;
+    private long sampledAtNanos;
+    private long busyNanos;
+    private long saturatedNanos;
+
+    DiskMeter(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.sampledAtNanos = nanoTime.getAsLong();
+    }
+
+    /** The bytes that the next round may write. */
+    long budget() {
+        return isProbing() ? MIN_BUDGET : budget;
+    }
+
+    private boolean isProbing() {
+        return fullRounds >= FULL_ROUNDS_PER_PROBE;
+    }
+
+    /** @param leavesWork whether the budget kept some work out of the round */
+    void beginRound(long bytes, boolean leavesWork) {
+        plannedBytes = bytes;
+        syncedBytes.set(0);
+        syncs.set(0);
+        lock.lock();
+        try {
+            running = true;
+            full = leavesWork;
+            begunAtNanos = nanoTime.getAsLong();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void synced(long bytes) {
+        syncedBytes.addAndGet(bytes);
+        syncs.incrementAndGet();
+    }
+
+    void endRound() {
+        lock.lock();
+        try {
+            long now = nanoTime.getAsLong();
+            countRoundUntil(now);
+            running = false;
+            learn(now - begunAtNanos);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void learn(long tookNanos) {
+        boolean probed = isProbing();
+        boolean small = syncedBytes.get() <= SMALL_ROUND_BYTES && syncs.get() <= SMALL_ROUND_SYNCS;
+        if (small && syncs.get() > 0) {
+            addLatency(tookNanos);
+        }
+        if (small || probed) {
+            fullRounds = 0;
+        } else if (full) {
+            fullRounds++;
+        }
+        if (!probed && (full || !small)) {
+            resize(Math.max(plannedBytes, syncedBytes.get()), tookNanos);
+        }
+    }
+
+    /** Keeps the median of the last three, which ignores a single pause. */
+    private void addLatency(long nanos) {
+        latencies[oldestLatency] = nanos;
+        oldestLatency = (oldestLatency + 1) % latencies.length;
+        syncNanos = clamp(latencies[0], Math.min(latencies[1], latencies[2]), Math.max(latencies[1], latencies[2]));
+    }
+
+    /** Takes limited steps, because a pause or a device's cache can make one round untypical. */
+    private void resize(long bytes, long tookNanos) {
+        long before = budget;
+        long fitting = (long) ((double) bytes * roundNanos() / Math.max(1, tookNanos));
+        long next = tookNanos > roundNanos() ? clamp(fitting, before / 4, before) : clamp(fitting, before, before * 2);
+        budget = clamp(next, MIN_BUDGET, MAX_BUDGET);
+    }
+
+    /** How long a full round should take. */
+    private long roundNanos() {
+        return syncNanos + clamp(LATENCIES_PER_ROUND * syncNanos, MIN_WRITE_NANOS, MAX_WRITE_NANOS);
+    }
+
+    private void countRoundUntil(long now) {
+        long uncounted = Math.max(0, Math.min(now - begunAtNanos, now - sampledAtNanos));
+        busyNanos += uncounted;
+        if (full || now - begunAtNanos > roundNanos()) {
+            saturatedNanos += uncounted;
+        }
+    }
+
+    /** Computes the shares of the time since the last call. */
+    void sample() {
+        lock.lock();
+        try {
+            long now = nanoTime.getAsLong();
+            if (running) {
+                countRoundUntil(now);
+            }
+            double period = (double) Math.max(1, now - sampledAtNanos);
+            busyShare = Math.min(1, busyNanos / period);
+            saturatedShare = Math.min(1, saturatedNanos / period);
+            busyNanos = 0;
+            saturatedNanos = 0;
+            sampledAtNanos = now;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    DiskLoad load() {
+        long bytesPerSecond = Math.max(1, budget * TimeUnit.SECONDS.toNanos(1) / roundNanos());
+        return new DiskLoad(bytesPerSecond, syncNanos, busyShare, saturatedShare);
+    }
+
+    private static long clamp(long value, long min, long max) {
+        return Math.max(min, Math.min(value, max));
+    }
+}
