@@ -24,6 +24,7 @@ import io.flotilla.broker.features.InSyncComponent;
 import io.flotilla.broker.features.ListenerComponent;
 import io.flotilla.broker.features.LogDirComponent;
 import io.flotilla.broker.features.MaintenanceComponent;
+import io.flotilla.broker.features.MemoryComponent;
 import io.flotilla.broker.features.MetricsComponent;
 import io.flotilla.broker.features.MirrorComponent;
 import io.flotilla.broker.features.MirrorLinkComponent;
@@ -122,6 +123,7 @@ public final class Broker {
     private List<Component> components(
             ControllerComponent controller, AuthenticationComponent authentication, OptionalComponents optional) {
         List<Component> all = new ArrayList<>();
+        all.add(new MemoryComponent(parts));
         all.add(parts.authorization());
         all.add(new LogDirComponent(parts));
         all.add(new ReplicaComponent(parts));

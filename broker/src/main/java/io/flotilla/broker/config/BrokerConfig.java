@@ -27,9 +27,6 @@ public final class BrokerConfig {
     /** The keys of compaction take this part of the heap at most. */
     private static final int KEY_MAP_SHARE = 4;
 
-    /** Requests take this part at most of the memory outside the heap, which is by default as large as the heap. */
-    private static final int REQUEST_SHARE = 4;
-
     private final SortedMap<String, String> texts;
     private final SortedMap<String, String> derived;
     private final SortedMap<String, Object> values;
@@ -186,15 +183,6 @@ public final class BrokerConfig {
     public int eventLoops() {
         int configured = get(BrokerProperties.NUM_NETWORK_THREADS);
         return configured > 0 ? configured : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    }
-
-    /** Most bytes of requests in memory. The default shrinks with the heap, so that a burst meets this limit before memory runs out. */
-    public long queuedRequestBytes() {
-        long bytes = get(BrokerProperties.QUEUED_MAX_REQUEST_BYTES);
-        String set = explicit(BrokerProperties.QUEUED_MAX_REQUEST_BYTES);
-        return set == null || set.equals("-1")
-                ? Math.min(bytes, Runtime.getRuntime().maxMemory() / REQUEST_SHARE)
-                : bytes;
     }
 
     /** Most memory for the keys of partitions that are being compacted, in bytes: never so much that a small heap is used up. */

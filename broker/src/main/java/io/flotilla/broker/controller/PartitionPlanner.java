@@ -4,6 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.wire.frame.ErrorCode;
@@ -47,7 +48,7 @@ final class PartitionPlanner {
     }
 
     private static int maxForHeap() {
-        long fitting = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PARTITION;
+        long fitting = MemoryPlan.jvmHeapBytes() / HEAP_BYTES_PER_PARTITION;
         return (int) Math.max(MIN_CLUSTER_LIMIT, Math.min(fitting, MAX_CLUSTER_LIMIT));
     }
 

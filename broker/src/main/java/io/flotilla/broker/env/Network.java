@@ -39,11 +39,6 @@ public interface Network {
         throw new UnsupportedOperationException("this network has no TLS");
     }
 
-    /** The memory in which this network counts its clients' buffers. Networks in memory count none. */
-    default ClientMemory clientMemory() {
-        return ClientMemory.uncapped();
-    }
-
     /** A bound address that accepts connections until closed. */
     interface Listener {
         /** The address actually bound (a requested port 0 is resolved). */

@@ -70,11 +70,10 @@ public final class ListenerComponent implements Component {
         HandlerTable table = parts.handlers();
         ControllerForwarder forwarder =
                 new ControllerForwarder(config.nodeId(), parts.leaders(), parts.peers(), environment.clock());
-        RequestLimits limits = RequestLimits.of(
-                config.queuedRequestBytes(), environment.network().clientMemory());
+
         Dispatcher dispatcher = new Dispatcher(
                 table,
-                limits,
+                RequestLimits.of(parts.memory()),
                 forwarder,
                 parts.quotas(),
                 environment.scheduler().largeRequestLoop(),

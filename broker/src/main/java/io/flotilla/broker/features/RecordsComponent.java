@@ -15,8 +15,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.HeapShare;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
@@ -42,18 +41,10 @@ public final class RecordsComponent implements Component {
         Partitions partitions = new Partitions(parts.metadata(), parts.leaders(), parts.replicas());
         FetchSessions sessions = new FetchSessions(
                 config.get(BrokerProperties.FETCH_SESSION_SLOTS),
-                new HeapBudget(
-                        HeapShare.FETCH_SESSIONS.bytes(),
-                        "Fetch sessions",
-                        "Further consumers name all their partitions in each fetch, which costs CPU. More heap avoids that.",
-                        clock),
+                parts.memory().pool(Pool.FETCH_SESSIONS),
                 clock,
                 parts.environment().random().newGenerator());
-        WaitingFetches waiting = new WaitingFetches(new HeapBudget(
-                HeapShare.WAITING_FETCHES.bytes(),
-                "Waiting fetches",
-                "Further ones end early, so idle consumers ask more often. More heap avoids that.",
-                clock));
+        WaitingFetches waiting = new WaitingFetches(parts.memory().pool(Pool.FETCHES));
         NearestReplica nearest = new NearestReplica(
                 config.nodeId(),
                 config.get(BrokerProperties.REPLICA_SELECTOR).equals(BrokerProperties.RACK_AWARE_SELECTOR));

@@ -14,8 +14,8 @@ import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.HeapShare;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.request.Handler;
@@ -37,11 +37,7 @@ public final class ShareComponent implements Component {
         BrokerConfig config = parts.config();
         Clock clock = parts.environment().clock();
         GroupConfigs configs = new GroupConfigs(config);
-        HeapBudget heap = new HeapBudget(
-                HeapShare.SHARE_SESSIONS.bytes(),
-                "Share sessions and share partitions",
-                "Further share consumers wait. Stop those that are not needed, or give the broker more heap.",
-                clock);
+        MemoryPool heap = parts.memory().pool(Pool.SHARE_SESSIONS);
         SharePartitions partitions = new SharePartitions(
                 new ShareServices(
                         store,
@@ -68,7 +64,7 @@ public final class ShareComponent implements Component {
         this.handlers = List.of(
                 new ShareFetchHandler(
                         requests,
-                        new WaitingFetches(heap),
+                        new WaitingFetches(parts.memory().pool(Pool.FETCHES)),
                         config.get(BrokerProperties.FETCH_MAX_BYTES),
                         parts.quotas()),
                 new ShareAcknowledgeHandler(requests),

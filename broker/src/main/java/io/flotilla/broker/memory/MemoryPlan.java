@@ -14,6 +14,9 @@ import java.util.function.LongSupplier;
  * the pools borrow. Thread-safe.
  */
 public final class MemoryPlan {
+    /** More queued requests would only add latency. */
+    private static final long MAX_REQUEST_BYTES = 256L << 20;
+
     private final long heapBytes;
     private final long directBytes;
     private final List<MemoryPool> pools;
@@ -27,8 +30,8 @@ public final class MemoryPlan {
         this.pools = Arrays.stream(Pool.values())
                 .map(pool -> new MemoryPool(
                         pool,
-                        scaled(pool.area, pool.guaranteedMib),
-                        scaled(pool.area, pool.maxMib),
+                        bytesOf(pool, pool.guaranteedMib),
+                        bytesOf(pool, pool.maxMib),
                         pool.area == Area.HEAP ? heap : direct,
                         nanoTime))
                 .toList();
@@ -84,6 +87,10 @@ public final class MemoryPlan {
                 .mapToInt(pool -> pool.guaranteedMib)
                 .sum();
         return scaled(area, Pool.SCALE_MIB - area.headroomMib - guaranteedMib);
+    }
+
+    private long bytesOf(Pool pool, int mib) {
+        return Math.min(scaled(pool.area, mib), pool == Pool.REQUESTS ? MAX_REQUEST_BYTES : Long.MAX_VALUE);
     }
 
     private long scaled(Area area, int mib) {

@@ -23,7 +23,10 @@ public final class MemoryPool {
     private static final long REFUSING_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long UNSET = -1;
 
-    private record Waiter(long bytes, long sinceNanos, CompletableFuture<Lease> lease) {}
+    /** The reserve is the limit divided by this. */
+    static final int RESERVE_DIVISOR = 5;
+
+    private record Waiter(long bytes, CompletableFuture<Lease> lease) {}
 
     private final Pool id;
     private final long guaranteedBytes;
@@ -108,6 +111,15 @@ public final class MemoryPool {
         return bytes <= 0 || bytes <= limitBytes() - usedBytes.get();
     }
 
+    /** Returns whether so many more bytes leave a reserve free, which keeps a flood of new holders from stopping the existing ones. */
+    public boolean hasSpareCapacity(long bytes) {
+        return hasCapacity(bytes + limitBytes() / RESERVE_DIVISOR);
+    }
+
+    public boolean hasWaiters() {
+        return !waiters.isEmpty();
+    }
+
     public boolean isFull() {
         return !hasCapacity(1);
     }
@@ -132,16 +144,24 @@ public final class MemoryPool {
     }
 
     /**
-     * Takes bytes once they fit, in order of arrival. An empty pool grants any size.
+     * Takes bytes as soon as any are free, in order of arrival. The last lease may exceed the limit, so no size waits for ever.
      *
      * @return completes on the thread that frees the bytes; cancelling it gives up the turn
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback cannot fail.
     public CompletableFuture<Lease> acquire(long bytes) {
-        if (waiters.isEmpty() && canGrant(bytes)) {
+        if (waiters.isEmpty() && !isFull()) {
             return CompletableFuture.completedFuture(lease(bytes));
         }
-        Waiter waiter = new Waiter(bytes, nanoTime.getAsLong(), new CompletableFuture<>());
+        long sinceNanos = nanoTime.getAsLong();
+        Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
         waiters.add(waiter);
+        waiter.lease().whenComplete((lease, cancelled) -> {
+            if (cancelled != null) {
+                waiters.remove(waiter);
+            }
+            waitedNanos.addAndGet(nanoTime.getAsLong() - sinceNanos);
+        });
         // Bytes that were freed meanwhile woke nobody.
         grant();
         return waiter.lease();
@@ -193,20 +213,14 @@ public final class MemoryPool {
         return Math.max(0, used - guaranteedBytes);
     }
 
-    private boolean canGrant(long bytes) {
-        return hasCapacity(bytes) || usedBytes.get() == 0;
-    }
-
     private void grant() {
         if (waiters.isEmpty() || pendingGrants.getAndIncrement() > 0) {
             return;
         }
         do {
             Waiter next;
-            while ((next = waiters.peek()) != null && (next.lease().isDone() || canGrant(next.bytes()))) {
-                waiters.remove();
-                recordWait(nanoTime.getAsLong() - next.sinceNanos());
-                Lease lease = lease(next.lease().isDone() ? 0 : next.bytes());
+            while (!isFull() && (next = waiters.poll()) != null) {
+                Lease lease = lease(next.bytes());
                 if (!next.lease().complete(lease)) {
                     lease.close();
                 }

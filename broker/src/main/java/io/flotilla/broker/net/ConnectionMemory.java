@@ -1,6 +1,7 @@
 package io.flotilla.broker.net;
 
-import io.flotilla.broker.env.ClientMemory;
+import io.flotilla.broker.memory.Lease;
+import io.flotilla.broker.memory.MemoryPool;
 import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -16,18 +17,14 @@ final class ConnectionMemory {
     /** More than a TLS handshake and a login hold. */
     static final int LARGE_BYTES = 96 << 10;
 
-    private static final long ENDED = -1;
-
-    private final long maxBytes;
-    private final ClientMemory.Account account;
+    private final MemoryPool pool;
     private final AtomicLong sequence = new AtomicLong();
 
     /** The shares that hold any memory, in the order of eviction. */
     private final ConcurrentNavigableMap<Long, Share> shares = new ConcurrentSkipListMap<>();
 
-    ConnectionMemory(long maxBytes, ClientMemory memory) {
-        this.maxBytes = maxBytes;
-        this.account = memory.newAccount();
+    ConnectionMemory(MemoryPool pool) {
+        this.pool = pool;
     }
 
     /** Returns an empty share. The task closes its connection, and runs on any thread. */
@@ -35,14 +32,10 @@ final class ConnectionMemory {
         return new Share(evict);
     }
 
-    long usedBytes() {
-        return account.usedBytes();
-    }
-
     /** What one connection holds. Only its loop calls {@link #raiseTo}. */
     final class Share {
         private final long number = sequence.incrementAndGet();
-        private final AtomicLong bytes = new AtomicLong();
+        private final Lease lease = pool.lease(0);
         private final Runnable evict;
 
         private Share(Runnable evict) {
@@ -51,18 +44,17 @@ final class ConnectionMemory {
 
         /** Records that the connection holds this much, if it is more than before. May evict any connection, this one too. */
         void raiseTo(long now) {
-            long before = bytes.get();
-            if (before == ENDED || now <= before || !bytes.compareAndSet(before, now)) {
+            if (now <= lease.bytes() || !lease.resize(now)) {
                 return;
             }
-            account.add(now - before);
             shares.put(now > LARGE_BYTES ? largeKey() : number, this);
-            while (account.usedBytes() > account.limitBytes(maxBytes)) {
+            while (pool.usedBytes() > pool.limitBytes()) {
                 Map.Entry<Long, Share> first = shares.pollFirstEntry();
                 if (first == null) {
                     break;
                 }
                 if (first.getValue().release()) {
+                    pool.refuse();
                     first.getValue().evict.run();
                 }
             }
@@ -72,11 +64,7 @@ final class ConnectionMemory {
         boolean release() {
             shares.remove(number);
             shares.remove(largeKey());
-            long held = bytes.getAndSet(ENDED);
-            if (held != ENDED) {
-                account.add(-held);
-            }
-            return held != ENDED;
+            return lease.release();
         }
 
         private long largeKey() {

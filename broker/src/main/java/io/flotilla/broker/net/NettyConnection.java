@@ -17,19 +17,14 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One socket. Frames sent on the loop go to Netty at once and are flushed when the loop's turn ends; frames sent from other
- * threads are queued, and the first of them wakes the loop for all.
+ * threads pass through a {@link SendQueue}.
  */
 sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Connection permits TlsConnection {
     private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
@@ -43,17 +38,13 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private final ConnectionHandler handler;
     private final FrameReader reader;
     private final ReadGate gate;
-    /** Nanoseconds without a byte in either direction after which the connection is closed; 0 for never. */
-    private final long maxIdleNanos;
+    private final IdleTimer idle;
 
     private final LogThrottle logThrottle;
     private final String remoteAddress;
 
-    private final Queue<ByteBuf> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicLong queuedBytes = new AtomicLong();
-    private final AtomicBoolean wakeUp = new AtomicBoolean();
-    private final Runnable drainAndFlush = this::drainAndFlush;
     private final Runnable flush = this::flush;
+    private final SendQueue queue = new SendQueue(this::write, flush);
     private final FrameReader.Flow flow = new ReadFlow();
     private final Consumer<ByteBuf> deliverFrame = this::deliverFrame;
 
@@ -64,12 +55,6 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean reading = true;
     private boolean delivering;
     private boolean flushScheduled;
-    private long lastActivity;
-    /** How much was left to send when that was last looked at. */
-    private long unsent;
-
-    /** Closes the connection when idle, or when lingering; null when neither is due. */
-    private Future<?> timer;
 
     /** Null once the other end has authenticated, and where it need not. */
     private LoginLimits loginLimits;
@@ -93,9 +78,12 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         this.handler = handler;
         this.reader = reader;
         this.gate = new ReadGate(channel);
-        this.maxIdleNanos = TimeUnit.MILLISECONDS.toNanos(maxIdleMs);
+        this.idle = new IdleTimer(
+                channel,
+                maxIdleMs,
+                this::unsentBytes,
+                () -> close(new Closed(Closed.Cause.LOCAL, "idle for too long")));
         this.logThrottle = logThrottle;
-        this.lastActivity = nanoTime();
     }
 
     static String describe(InetSocketAddress address) {
@@ -182,9 +170,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             channel.close();
             return;
         }
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        idle.stop();
         // Queued first, so that whoever sees the new loop finds the channel registered there.
         target.execute(() -> {
             loop = target;
@@ -194,8 +180,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     private void arrived() {
-        if (maxIdleNanos > 0 && !closing) {
-            scheduleIdleCheck(maxIdleNanos);
+        if (!closing) {
+            idle.start();
         }
         setReading(true);
     }
@@ -210,20 +196,18 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         if (closing) {
             frame.release();
         } else if (loop.inEventLoop()) {
-            drain();
+            queue.drain();
             write(frame);
             scheduleFlush();
         } else {
-            queuedBytes.addAndGet(FrameReader.LENGTH_BYTES + frame.readableBytes());
-            queue.add(frame);
-            wake();
+            queue.add(frame, loop);
         }
     }
 
     @Override
     public long pendingBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        return queuedBytes.get() + backlog() + (outbound == null ? 0 : outbound.totalPendingWriteBytes());
+        return queue.bytes() + backlog() + (outbound == null ? 0 : outbound.totalPendingWriteBytes());
     }
 
     /** Written bytes that Netty does not count yet. Any thread. */
@@ -277,9 +261,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        if (maxIdleNanos > 0) {
-            scheduleIdleCheck(maxIdleNanos);
-        }
+        idle.start();
         handler.opened(this);
     }
 
@@ -322,10 +304,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             }
         } finally {
             reader.close();
-            releaseQueue();
-            if (timer != null) {
-                timer.cancel(false);
-            }
+            queue.drain();
+            idle.stop();
             endLoginLimits();
             endUnfinished();
             notifyClosed(why);
@@ -352,7 +332,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     private void deliver(FrameReader.Flow flow) {
         delivering = true;
-        lastActivity = nanoTime();
+        idle.active();
         try {
             reader.deliver(channel.alloc(), flow, deliverFrame);
             if (unfinished != null && reading) {
@@ -408,15 +388,14 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         if (closing) {
             return;
         }
-        drain();
+        queue.drain();
         closing = true;
         this.why = why;
         reader.close();
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-        if (timer != null) {
-            timer.cancel(false);
-        }
-        timer = loop.netty().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
+        idle.stop();
+        Future<?> linger = loop.netty().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(closed -> linger.cancel(false));
     }
 
     /** Closes at the end of the loop's turn, without writing anything more. */
@@ -434,41 +413,11 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         channel.close();
     }
 
-    private void wake() {
-        if (wakeUp.compareAndSet(false, true)) {
-            try {
-                loop.execute(drainAndFlush);
-            } catch (RejectedExecutionException e) {
-                // The loop has ended, and this connection with it: nobody but the senders is left to empty the queue.
-                releaseQueue();
-            }
-        }
-    }
-
-    private void drainAndFlush() {
-        wakeUp.set(false);
-        drain();
-        flush();
-    }
-
-    private void drain() {
+    private void write(ByteBuf frame) {
         if (closing) {
-            releaseQueue();
+            frame.release();
             return;
         }
-        for (ByteBuf frame = queue.poll(); frame != null; frame = queue.poll()) {
-            queuedBytes.addAndGet(-(FrameReader.LENGTH_BYTES + frame.readableBytes()));
-            write(frame);
-        }
-    }
-
-    private void releaseQueue() {
-        for (ByteBuf frame = queue.poll(); frame != null; frame = queue.poll()) {
-            frame.release();
-        }
-    }
-
-    private void write(ByteBuf frame) {
         ByteBuf length;
         try {
             length = channel.alloc().ioBuffer(FrameReader.LENGTH_BYTES, FrameReader.LENGTH_BYTES);
@@ -500,10 +449,11 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private void flush() {
         flushScheduled = false;
         if (unsentBytes() > 0) {
-            lastActivity = nanoTime();
+            idle.active();
         }
         channel.flush();
-        unsent = unsentBytes();
+        long unsent = unsentBytes();
+        idle.flushed(unsent);
         if (loginLimits != null) {
             loginLimits.update(unsent);
         }
@@ -513,28 +463,5 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private long unsentBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
         return outbound == null ? 0 : backlog() + outbound.totalPendingWriteBytes() - outbound.currentProgress();
-    }
-
-    private long nanoTime() {
-        return loop.netty().ticker().nanoTime();
-    }
-
-    private void scheduleIdleCheck(long delayNanos) {
-        timer = loop.netty().schedule(this::checkIdle, delayNanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void checkIdle() {
-        long before = unsent;
-        unsent = unsentBytes();
-        if (unsent < before) {
-            // A large answer may take a slow reader longer than anybody may be idle.
-            lastActivity = nanoTime();
-        }
-        long left = maxIdleNanos - (nanoTime() - lastActivity);
-        if (left > 0) {
-            scheduleIdleCheck(left);
-        } else {
-            close(new Closed(Closed.Cause.LOCAL, "idle for too long"));
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.broker.net;
 
-import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
@@ -9,6 +8,8 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.env.TlsContext;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.peer.BrokersOnly;
 import io.netty.bootstrap.Bootstrap;
@@ -53,17 +54,11 @@ public final class NettyNetwork implements Network {
 
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
-    /** Connections that have not authenticated take this part at most of the memory outside the heap, by default as large as the heap. */
-    private static final int UNAUTHENTICATED_SHARE = 8;
-
-    /** Large frames that have not fully arrived take this part at most. It is more than the request budget admits. */
-    private static final int UNFINISHED_SHARE = 2;
-
     private final NettyScheduler scheduler;
     private final NetworkLimits limits;
     private final Metrics metrics;
     private final ConnectionSlots slots;
-    private final ClientMemory clientMemory;
+
     private final ConnectionMemory unauthenticated;
     private final ConnectionMemory unfinished;
     private final AtomicInteger accepted = new AtomicInteger();
@@ -71,28 +66,18 @@ public final class NettyNetwork implements Network {
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
 
     public NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics) {
-        this(scheduler, limits, metrics, Runtime.getRuntime().maxMemory());
+        this(scheduler, limits, metrics, MemoryPlan.ofJvm(System::nanoTime));
     }
 
-    NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics, long directMemoryBytes) {
-        this.clientMemory = new ClientMemory(directMemoryBytes);
-        this.unauthenticated = new ConnectionMemory(directMemoryBytes / UNAUTHENTICATED_SHARE, clientMemory);
-        this.unfinished = new ConnectionMemory(directMemoryBytes / UNFINISHED_SHARE, clientMemory);
+    NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics, MemoryPlan memory) {
+        this.unauthenticated = new ConnectionMemory(memory.pool(Pool.LOGINS));
+        this.unfinished = new ConnectionMemory(memory.pool(Pool.PARTIAL_REQUESTS));
         this.scheduler = scheduler;
         this.limits = limits;
         this.metrics = metrics;
         this.slots = new ConnectionSlots(limits.maxConnections());
         metrics.connections.follow(accepted::get);
-        metrics.unauthenticatedBytes.follow(unauthenticated::usedBytes);
-    }
-
-    @Override
-    public ClientMemory clientMemory() {
-        return clientMemory;
-    }
-
-    long unfinishedBytes() {
-        return unfinished.usedBytes();
+        metrics.unauthenticatedBytes.follow(memory.pool(Pool.LOGINS)::usedBytes);
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class RealEnvironment implements AutoCloseable {
                 new Environment(
                         clock,
                         scheduler,
-                        new NettyNetwork(scheduler, limits, metrics),
+                        new NettyNetwork(scheduler, limits, metrics, memory),
                         new TimedSyncs(files, config.logDirs(), clock, metrics),
                         new SystemRandom(),
                         PooledByteBufAllocator.DEFAULT,

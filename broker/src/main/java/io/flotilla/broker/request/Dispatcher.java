@@ -4,6 +4,7 @@ import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
@@ -24,8 +25,7 @@ public final class Dispatcher {
     private final Quotas quotas;
     private final Clock clock;
     private final RequestBudget budget;
-    private final UnsentResponses unsent;
-    private final ClientBacklogs backlogs;
+    private final ResponseMemory responses;
     private final LargeRequests largeRequests;
     private final AtomicLong connections = new AtomicLong();
 
@@ -60,9 +60,8 @@ public final class Dispatcher {
         this.limits = limits;
         this.forwarder = forwarder;
         this.clock = clock;
-        this.budget = new RequestBudget(limits.maxBytes());
-        this.unsent = new UnsentResponses(limits.maxBytes() / 2);
-        this.backlogs = new ClientBacklogs(limits.maxUnreadBytes(), limits.memory(), clock);
+        this.budget = new RequestBudget(limits.memory().pool(Pool.REQUESTS));
+        this.responses = new ResponseMemory(limits.memory().pool(Pool.RESPONSES), clock);
         this.largeRequests = new LargeRequests(this, limits.memory(), largeRequestLoop, clock);
         metrics.requestBytesInFlight.follow(budget::used);
     }
@@ -94,7 +93,7 @@ public final class Dispatcher {
 
     /** A handler for the requests of another broker, which may use the private APIs too and is not held back by limits. */
     public ConnectionHandler peer() {
-        return new KafkaConnection(this, RequestLimits.unlimited(), true, "");
+        return new KafkaConnection(this, limits.unlimited(), true, "");
     }
 
     /** Whether unanswered requests hold all of {@code queued.max.request.bytes}, so that large produces wait. */
@@ -102,12 +101,8 @@ public final class Dispatcher {
         return budget.exhausted();
     }
 
-    UnsentResponses unsent() {
-        return unsent;
-    }
-
-    ClientBacklogs backlogs() {
-        return backlogs;
+    ResponseMemory responses() {
+        return responses;
     }
 
     LargeRequests largeRequests() {

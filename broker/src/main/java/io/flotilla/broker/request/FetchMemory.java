@@ -13,6 +13,9 @@ public interface FetchMemory extends IntSupplier {
     /** Counts records that the request keeps in memory, until it is answered; a negative number frees them sooner. Call it on the connection's loop. */
     default void hold(int bytes) {}
 
+    /** Has the connection encode this request's response, and send it so much later. */
+    default void delayResponse(int ms) {}
+
     /** Returns whether there is no memory even for one batch, so that the fetch must be throttled. */
     default boolean isExhausted() {
         return false;

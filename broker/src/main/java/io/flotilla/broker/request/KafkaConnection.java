@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class KafkaConnection implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
+    /** A delayed response keeps its connection in memory, also after the client has left. */
+    private static final int DELAYED_OVERHEAD_BYTES = 4 << 10;
+
     private final Dispatcher dispatcher;
     private final RequestLimits limits;
     private final LogThrottle logThrottle;
@@ -40,7 +43,7 @@ final class KafkaConnection implements ConnectionHandler {
     /** Requests that were read and have not started, in order. More than one only if they arrived together with the connection's end. */
     private final Deque<Waiting> waiting = new ArrayDeque<>(1);
 
-    private final HeldRecords fetchMemory;
+    private ResponseMemory.Account responseMemory;
 
     private Connection connection;
     private RequestAdmission admission;
@@ -54,8 +57,6 @@ final class KafkaConnection implements ConnectionHandler {
 
     private boolean producing;
     private long bytesInFlight;
-    /** What {@link UnsentResponses} counts for this connection; 0 while it is writable. */
-    private long unsentBytes;
 
     private boolean reading = true;
     private boolean closed;
@@ -73,7 +74,7 @@ final class KafkaConnection implements ConnectionHandler {
         this.limits = limits;
         this.logThrottle = dispatcher.table().logThrottle();
         this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
-        this.fetchMemory = new HeldRecords(dispatcher.unsent(), dispatcher.backlogs());
+
         this.peer = peer;
         this.principal = peer ? Principal.BROKER : Principal.ANONYMOUS;
         this.listener = listener;
@@ -83,6 +84,7 @@ final class KafkaConnection implements ConnectionHandler {
     @Override
     public void opened(Connection connection) {
         this.connection = connection;
+        responseMemory = dispatcher.responses().account(connection);
         throttle.opened(connection.loop());
         admission = new RequestAdmission(
                 dispatcher.budget(), limits.guaranteedBytes(), connection.loop(), this::adjustReading);
@@ -119,7 +121,7 @@ final class KafkaConnection implements ConnectionHandler {
 
     @Override
     public void writable(Connection connection) {
-        releaseUnsent();
+
         startWaiting();
     }
 
@@ -129,9 +131,9 @@ final class KafkaConnection implements ConnectionHandler {
         throttle.closed();
         if (admission != null) { // Null if the connection never opened.
             admission.closed();
-            dispatcher.backlogs().closed(this.connection);
+            responseMemory.dropBacklog();
         }
-        releaseUnsent();
+
         LOG.debug("Connection {} with {} ended: {}", id, clientAddress, why.detail());
         startWaiting();
         dispatcher.table().disconnected(id);
@@ -215,7 +217,7 @@ final class KafkaConnection implements ConnectionHandler {
                 listener,
                 principal,
                 Permissions.ALL,
-                fetchMemory);
+                responseMemory);
     }
 
     private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {
@@ -289,7 +291,7 @@ final class KafkaConnection implements ConnectionHandler {
                 nanos -> onLoop(() -> throttle.addWork(nanos)));
         dispatcher
                 .largeRequests()
-                .answer(request, limits.maxLargeBytes())
+                .answer(request, peer)
                 .whenComplete((reply, failure) -> onLoop(() -> {
                     if (closed) {
                         // The handler may have started after the first call, and opened a session.
@@ -315,7 +317,26 @@ final class KafkaConnection implements ConnectionHandler {
         finishCharged(exchange, failure == null ? throttle.answered(exchange, reply) : null, failure);
     }
 
+    /** Keeps only the encoded response, so that the request and its reply leave the heap. */
+    private void finishLater(Exchange exchange, Reply reply, int delayMs) {
+        try {
+            Reply encoded = exchange.framed(reply, connection.allocator());
+            responseMemory.hold(DELAYED_OVERHEAD_BYTES
+                    + (encoded instanceof Reply.Frame response
+                            ? response.frame().capacity()
+                            : 0));
+            connection.loop().schedule(() -> finishCharged(exchange, encoded, null), delayMs);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            finishCharged(exchange, null, e);
+        }
+    }
+
     private void finishCharged(Exchange exchange, Reply reply, Throwable failure) {
+        int delayMs = exchange.isFetch() ? responseMemory.takeDelayMs() : 0;
+        if (delayMs > 0 && failure == null && !peer && !closed) {
+            finishLater(exchange, reply, delayMs);
+            return;
+        }
         exchange.answer(
                 failure == null ? reply : new Reply.None(), dispatcher.clock().nanoTime());
         bytesInFlight -= exchange.frameBytes();
@@ -340,7 +361,7 @@ final class KafkaConnection implements ConnectionHandler {
         while (!inFlight.isEmpty() && inFlight.peek().answered()) {
             send(inFlight.poll());
         }
-        fetchMemory.release();
+        responseMemory.release();
         admission.answered(exchange);
         if (whenIdle != null && inFlight.isEmpty()) {
             connection.loop().execute(whenIdle);
@@ -354,7 +375,12 @@ final class KafkaConnection implements ConnectionHandler {
         try {
             ByteBuf response = exchange.encode(connection.allocator());
             if (response != null) {
-                sendCounted(response);
+                client.sent(response.readableBytes());
+                if (peer || closed) {
+                    connection.send(response);
+                } else {
+                    responseMemory.send(response);
+                }
             } else if (exchange.reply() instanceof Reply.Close close) {
                 logThrottle.log(
                         LOG.atInfo(), "Closing the connection with {}: {}", connection.remoteAddress(), close.reason());
@@ -365,29 +391,6 @@ final class KafkaConnection implements ConnectionHandler {
             abandon(e);
         } finally {
             throttle.endWork();
-        }
-    }
-
-    /** Only large responses count as unsent, because only they make the connection report that they have left. */
-    private void sendCounted(ByteBuf response) {
-        boolean large = !peer && !closed && response.readableBytes() > UnsentResponses.SMALL_FETCH_BYTES;
-        int bytes = large ? connection.memoryBytes(response) : 0;
-        client.sent(response.readableBytes());
-        if (peer || closed) {
-            connection.send(response);
-        } else {
-            dispatcher.backlogs().send(connection, response);
-        }
-        if (bytes > 0 && !connection.isWritable()) {
-            unsentBytes += bytes;
-            dispatcher.unsent().add(bytes);
-        }
-    }
-
-    private void releaseUnsent() {
-        if (unsentBytes > 0) {
-            dispatcher.unsent().add(-unsentBytes);
-            unsentBytes = 0;
         }
     }
 

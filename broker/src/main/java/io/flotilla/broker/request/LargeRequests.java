@@ -2,10 +2,12 @@ package io.flotilla.broker.request;
 
 import static java.util.Objects.requireNonNull;
 
-import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
@@ -30,8 +32,11 @@ final class LargeRequests {
     /** A request is large if its lists have more elements in all. An element costs a few microseconds. */
     static final int MAX_SMALL_ELEMENTS = 10_000;
 
-    /** The limit for a request whose elements a partition's loop must process in one step. */
-    static final int MAX_WRITE_ELEMENTS = 100_000;
+    /** Only one request with more elements runs at a time, whatever its kind. */
+    static final int MAX_CONCURRENT_ELEMENTS = 100_000;
+
+    /** Allows ten elements, such as replicas or settings, for each partition that the heap can hold. */
+    private static final int HEAP_BYTES_PER_WRITE_ELEMENT = 2 << 10;
 
     /** Enough for a fetch of 25,000 partitions. */
     static final int NEVER_REFUSED_BYTES = 1 << 20;
@@ -57,6 +62,10 @@ final class LargeRequests {
         short version() {
             return exchange.version();
         }
+
+        ApiMessage read() {
+            return route().read(body.duplicate(), version());
+        }
     }
 
     private final Dispatcher dispatcher;
@@ -71,11 +80,16 @@ final class LargeRequests {
     private final Map<LargeRequestKind, Turns> turns = new EnumMap<>(LargeRequestKind.class);
 
     /** The frames of the requests that run or wait for a turn. */
-    private final ClientMemory.Account held;
+    private final MemoryPool held;
 
-    LargeRequests(Dispatcher dispatcher, ClientMemory memory, EventLoop loop, Clock clock) {
+    /** The limit for a request whose elements a partition's loop must process in one step. */
+    private final int maxWriteElements;
+
+    LargeRequests(Dispatcher dispatcher, MemoryPlan memory, EventLoop loop, Clock clock) {
         this.dispatcher = dispatcher;
-        this.held = memory.newAccount();
+        this.held = memory.pool(Pool.LARGE_REQUESTS);
+        this.maxWriteElements = (int)
+                Math.max(MAX_CONCURRENT_ELEMENTS, memory.sizeBytes(Pool.Area.HEAP) / HEAP_BYTES_PER_WRITE_ELEMENT);
         this.loop = loop;
         this.starts = new LongTasks().on(loop);
         this.clock = clock;
@@ -101,15 +115,12 @@ final class LargeRequests {
 
     /**
      * Answers a request like {@link Dispatcher#answer}, but with the response's frame. A malformed one closes the connection.
-     *
-     * @param maxHeldBytes so does one that finds this many bytes of others unanswered, because a turn may take minutes
+     * So does a client's that finds the pool full, because a turn may take minutes.
      */
-    CompletableFuture<Reply> answer(Request request, long maxHeldBytes) {
+    CompletableFuture<Reply> answer(Request request, boolean fromPeer) {
         int bytes = request.exchange().frameBytes();
-        long limitBytes = held.limitBytes(maxHeldBytes);
-        if (bytes > NEVER_REFUSED_BYTES && held.usedBytes() >= limitBytes) {
-            return CompletableFuture.completedFuture(
-                    new Reply.Close("other requests with long lists fill their " + limitBytes + " bytes of memory"));
+        if (!fromPeer && bytes > NEVER_REFUSED_BYTES && held.isFull()) {
+            return CompletableFuture.completedFuture(new Reply.Close(held.refuse()));
         }
         held.add(bytes);
         LargeRequestKind kind = LargeRequestKind.of(request.route());
@@ -128,20 +139,24 @@ final class LargeRequests {
         if (kind == LargeRequestKind.READ) {
             return startAnySize(kind, request);
         }
-        ApiMessage message =
-                request.route().api().readRequest(request.body().duplicate(), request.version(), MAX_WRITE_ELEMENTS);
-        // The heap has room for only one request over that limit, whatever its kind.
+        ApiMessage message = request.route()
+                .api()
+                .readRequest(request.body().duplicate(), request.version(), MAX_CONCURRENT_ELEMENTS);
         return message == null
                 ? inTurn(LargeRequestKind.READ, request, () -> startAnySize(kind, request))
                 : encoded(request, handle(request, message));
     }
 
     private CompletableFuture<Reply> startAnySize(LargeRequestKind kind, Request request) {
-        ApiMessage message = request.route().read(request.body().duplicate(), request.version());
+        // A join would keep the only turn for a whole rebalance.
+        int maxElements = kind == LargeRequestKind.JOIN ? MAX_CONCURRENT_ELEMENTS : maxWriteElements;
+        ApiMessage message = kind.isWrite()
+                ? request.route().api().readRequest(request.body().duplicate(), request.version(), maxElements)
+                : request.read();
         return encoded(
                 request,
-                kind.isWrite()
-                        ? CompletableFuture.completedFuture(refuse(request.route(), request.context(), message))
+                message == null
+                        ? CompletableFuture.completedFuture(refuse(request, maxElements))
                         : handle(request, message));
     }
 
@@ -164,11 +179,12 @@ final class LargeRequests {
                 : CompletableFuture.failedFuture(failure);
     }
 
-    private static Reply refuse(Route route, RequestContext context, ApiMessage request) {
+    private static Reply refuse(Request request, int maxElements) {
+        Route route = request.route();
         // Kafka's controller uses the first code for too large a change. Each element repeats the short text.
         ErrorCode error = route.onController() ? ErrorCode.POLICY_VIOLATION : ErrorCode.INVALID_REQUEST;
-        String message = "Over " + MAX_WRITE_ELEMENTS + " list elements; split the request";
-        return Dispatcher.failure(route, context, request, new ApiException(error, message));
+        String message = "Over " + maxElements + " list elements; split the request";
+        return Dispatcher.failure(route, request.context(), request.read(), new ApiException(error, message));
     }
 
     /** Otherwise the connection's loop would decode a forwarded response, for its throttle time and error codes. */

@@ -1,10 +1,13 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.memory.Lease;
+import io.flotilla.broker.memory.MemoryPool;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -21,27 +24,30 @@ final class RequestBudget {
     /** The reserve is the limit divided by this. */
     private static final int RESERVE_DIVISOR = 4;
 
-    private record Claim(long bytes, @Nullable ProduceTarget target, Consumer<Boolean> granted) {}
+    /** Ends a turn in the pool's queue. Unlike {@code cancel}, completing with it succeeds for only one thread. */
+    private static final CompletionException USES_RESERVE = new CompletionException(null);
 
-    private final long limit;
-    private final AtomicLong used = new AtomicLong();
+    private record Claim(long bytes, ProduceTarget target, Consumer<Boolean> granted, CompletableFuture<Lease> turn) {}
+
+    private final MemoryPool pool;
+    /** Those in the pool's queue that could use the reserve. */
     private final Queue<Claim> waiting = new ConcurrentLinkedQueue<>();
 
     /** The partitions that have a produce in the reserve. */
     private final Set<ProduceTarget> inReserve = ConcurrentHashMap.newKeySet();
 
-    RequestBudget(long limit) {
-        this.limit = limit;
+    RequestBudget(MemoryPool pool) {
+        this.pool = pool;
     }
 
     /** Counts bytes without asking, so this may go over the limit. */
     void take(long bytes) {
-        used.addAndGet(bytes);
+        pool.add(bytes);
     }
 
     /** Counts bytes if any are left and nobody waits for them. */
     boolean tryTake(long bytes) {
-        if (exhausted() || !waiting.isEmpty()) {
+        if (exhausted() || pool.hasWaiters()) {
             return false;
         }
         take(bytes);
@@ -55,10 +61,15 @@ final class RequestBudget {
      * @param granted runs on any thread. It gets whether the bytes took the place, which then needs a {@link #leaveReserve}
      */
     void takeWhenAvailable(long bytes, @Nullable ProduceTarget target, Consumer<Boolean> granted) {
-        waiting.add(new Claim(bytes, target, granted));
-        // Bytes given back before the claim was added woke nobody.
-        grant();
-        grantReserve();
+        // The caller returns the bytes with give, so the lease is never closed.
+        CompletableFuture<Lease> turn = pool.acquire(bytes);
+        turn.thenRun(() -> granted.accept(false));
+        if (target != null) {
+            Claim claim = new Claim(bytes, target, granted, turn);
+            waiting.add(claim);
+            turn.whenComplete((lease, cancelled) -> waiting.remove(claim));
+            grantReserve();
+        }
     }
 
     void leaveReserve(ProduceTarget target) {
@@ -67,57 +78,45 @@ final class RequestBudget {
     }
 
     void give(long bytes) {
-        long left = used.addAndGet(-bytes);
-        if (left < limit) {
-            grant();
-        }
-        if (fitsReserve(left) && !fitsReserve(left + bytes)) {
+        pool.add(-bytes);
+        if (!waiting.isEmpty() && !fitsReserve(pool.usedBytes() + bytes)) {
             grantReserve();
         }
     }
 
     boolean exhausted() {
-        return used.get() >= limit;
+        return pool.isFull();
     }
 
     boolean isHalfUsed() {
-        return used.get() >= limit / 2;
+        return pool.usedBytes() >= pool.limitBytes() / 2;
     }
 
     /** The bytes that one partition may hold before its producers are limited to one request each. */
     long partitionShare() {
-        return limit / PARTITION_SHARES;
+        return pool.limitBytes() / PARTITION_SHARES;
     }
 
     long used() {
-        return used.get();
-    }
-
-    private void grant() {
-        while (!exhausted()) {
-            Claim next = waiting.poll();
-            if (next == null) {
-                return;
-            }
-            take(next.bytes());
-            next.granted().accept(false);
-        }
+        return pool.usedBytes();
     }
 
     private boolean fitsReserve(long bytes) {
+        long limit = pool.limitBytes();
         return bytes - limit < limit / RESERVE_DIVISOR;
     }
 
     private void grantReserve() {
         for (Claim claim : waiting) {
-            if (!fitsReserve(used.get())) {
+            if (!fitsReserve(pool.usedBytes())) {
                 return;
             }
             ProduceTarget target = claim.target();
-            if (target == null || inReserve.contains(target) || !inReserve.add(target)) {
+            if (inReserve.contains(target) || !inReserve.add(target)) {
                 continue;
             }
-            if (!waiting.remove(claim)) {
+            if (!claim.turn().completeExceptionally(USES_RESERVE)) {
+                waiting.remove(claim);
                 // Another thread granted the claim, and may have passed over others because this place was taken.
                 leaveReserve(target);
                 return;

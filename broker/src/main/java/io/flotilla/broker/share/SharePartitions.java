@@ -1,7 +1,6 @@
 package io.flotilla.broker.share;
 
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.share.state.ShareKey;
 import java.util.LinkedHashMap;
@@ -18,10 +17,10 @@ public final class SharePartitions {
     private static final int PARTITION_BYTES = 1_500;
 
     private final ShareServices services;
-    private final HeapBudget heap;
+    private final MemoryPool heap;
     private final ConcurrentHashMap<ShareKey, SharePartition> open = new ConcurrentHashMap<>();
 
-    public SharePartitions(ShareServices services, HeapBudget heap) {
+    public SharePartitions(ShareServices services, MemoryPool heap) {
         this.services = services;
         this.heap = heap;
     }
@@ -39,9 +38,9 @@ public final class SharePartitions {
             if (!replica.isLeading()) {
                 return new Acquired.Failed(replica.unavailable());
             }
-            long bytes = PARTITION_BYTES + HeapSize.of(groupId);
-            if (!heap.hasRoom(bytes, true)) {
-                heap.reportRefusal();
+            long bytes = PARTITION_BYTES + 2L * groupId.length();
+            if (!heap.hasSpareCapacity(bytes)) {
+                heap.refuse();
                 return Acquired.Later.WAITING; // The member's next fetch asks again.
             }
             heap.add(bytes);

@@ -2,8 +2,9 @@ package io.flotilla.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.ListenerSecurity;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.testing.Await;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -73,7 +74,8 @@ class LoginLimitsTest extends NettyNetworkFixture {
     void pastTheMemoryLimitLargeHoldersGoFirstAndThenTheOldest() {
         start(NettyTransport.best(), LIMITS);
         int large = ConnectionMemory.LARGE_BYTES;
-        ConnectionMemory memory = new ConnectionMemory(2L * large + 10, ClientMemory.uncapped());
+        MemoryPool pool = MemoryPool.standalone(Pool.LOGINS, 2L * large + 10, () -> 0);
+        ConnectionMemory memory = new ConnectionMemory(pool);
         List<String> evicted = new ArrayList<>();
         List<ConnectionMemory.Share> shares = new ArrayList<>();
         for (String name : List.of("silent", "old", "large", "new", "newest")) {
@@ -88,6 +90,6 @@ class LoginLimitsTest extends NettyNetworkFixture {
         assertThat(evicted).containsExactly("large", "old");
 
         shares.forEach(ConnectionMemory.Share::release);
-        assertThat(memory.usedBytes()).isZero();
+        assertThat(pool.usedBytes()).isZero();
     }
 }

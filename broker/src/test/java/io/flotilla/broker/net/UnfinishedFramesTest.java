@@ -2,6 +2,9 @@ package io.flotilla.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.testing.Await;
 import java.io.DataOutputStream;
@@ -12,11 +15,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UnfinishedFramesTest extends NettyNetworkFixture {
     private static final byte[] FRAME = content(1 << 20, 1);
 
+    /** Holds two unfinished frames, but not three. */
+    private final MemoryPlan memory = new MemoryPlan(0, 5L * FRAME.length, () -> 0);
+
+    private final MemoryPool pool = memory.pool(Pool.PARTIAL_REQUESTS);
+
     @Override
     void start(NettyTransport transport, NetworkLimits limits) {
         scheduler = new NettyScheduler(transport, 1, 1);
-        // Unfinished frames may take half of this: two of them, but not three.
-        network = new NettyNetwork(scheduler, limits, new Metrics(), 5L * FRAME.length);
+
+        network = new NettyNetwork(scheduler, limits, new Metrics(), memory);
     }
 
     @ParameterizedTest
@@ -34,10 +42,10 @@ class UnfinishedFramesTest extends NettyNetworkFixture {
         Await.until("whole frames arrive", () -> busy.frames.size() == 5);
 
         sendAllButOneByte(new DataOutputStream(dial().getOutputStream()));
-        Await.until("one frame counts", () -> network.unfinishedBytes() > FRAME.length);
+        Await.until("one frame counts", () -> pool.usedBytes() > FRAME.length);
         DataOutputStream newerClient = new DataOutputStream(dial().getOutputStream());
         sendAllButOneByte(newerClient);
-        Await.until("two frames count", () -> network.unfinishedBytes() > 2L * FRAME.length);
+        Await.until("two frames count", () -> pool.usedBytes() > 2L * FRAME.length);
         sendAllButOneByte(busyClient);
         Await.until("the oldest is closed", () -> oldest.closed != null);
 
@@ -45,7 +53,7 @@ class UnfinishedFramesTest extends NettyNetworkFixture {
         Await.until("the newest frame arrives", () -> busy.frames.size() == 6);
         assertThat(newer.closed).isNull();
         newerClient.close();
-        Await.until("nothing counts", () -> network.unfinishedBytes() == 0);
+        Await.until("nothing counts", () -> pool.usedBytes() == 0);
     }
 
     @ParameterizedTest
@@ -54,9 +62,9 @@ class UnfinishedFramesTest extends NettyNetworkFixture {
         Recorder older = new Recorder();
         Recorder newer = new Recorder();
         serve(transport, LIMITS, older, newer);
-        network.clientMemory().newAccount().add(2L * FRAME.length);
+        memory.pool(Pool.LOGINS).add(FRAME.length);
         sendAllButOneByte(new DataOutputStream(dial().getOutputStream()));
-        Await.until("one frame counts", () -> network.unfinishedBytes() > FRAME.length);
+        Await.until("one frame counts", () -> pool.usedBytes() > FRAME.length);
 
         DataOutputStream newerClient = new DataOutputStream(dial().getOutputStream());
         sendAllButOneByte(newerClient);

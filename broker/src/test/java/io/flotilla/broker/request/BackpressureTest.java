@@ -2,6 +2,7 @@ package io.flotilla.broker.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -189,19 +190,27 @@ class BackpressureTest extends DispatcherFixture {
     }
 
     @Test
+    void aDelayedResponseHoldsMemoryUntilItLeaves() {
+        client.request(FetchRequest.builder().build(), 12, 1);
+        fetches.asked(0).context().maxFetchBytes().delayResponse(500);
+        fetches.answer(0, FetchResponse.builder().build());
+        loop.run();
+        loop.advance(499);
+        assertThat(client.responses()).isZero();
+        assertThat(memory.pool(Pool.RESPONSES).usedBytes()).isPositive();
+        loop.advance(1);
+        assertThat(client.responses()).isOne();
+        assertThat(memory.pool(Pool.RESPONSES).usedBytes()).isZero();
+    }
+
+    @Test
     void fetchesShrinkWhileClientsLeaveLargeResponsesUnread() {
-        TestConnection leaving = connect();
-        for (TestConnection stuck : List.of(client, leaving)) {
-            stuck.request(FetchRequest.builder().build(), 12, 1);
-        }
-        for (int i = 0; i < 2; i++) {
-            connections.get(i).setWritable(false);
-            fetches.answer(i, fetched(UnsentResponses.SMALL_FETCH_BYTES));
-            loop.run();
-        }
-        assertThat(maxBytesOfAnotherFetch()).isEqualTo(UnsentResponses.SMALL_FETCH_BYTES);
-        client.setWritable(true);
-        assertThat(maxBytesOfAnotherFetch()).isEqualTo(UnsentResponses.SMALL_FETCH_BYTES);
+        TestConnection reading = leaveUnread(1_500_000);
+        TestConnection leaving = leaveUnread(1_500_000);
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(ResponseMemory.SMALL_FETCH_BYTES);
+        reading.setPendingBytes(0);
+        loop.advance(ResponseMemory.SWEEP_INTERVAL_MS);
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(ResponseMemory.SMALL_FETCH_BYTES);
         leaving.drop();
         assertThat(maxBytesOfAnotherFetch()).isEqualTo(Integer.MAX_VALUE);
     }
@@ -209,8 +218,8 @@ class BackpressureTest extends DispatcherFixture {
     @Test
     void fetchesShrinkWhileAnotherHoldsItsRecords() {
         client.request(FetchRequest.builder().build(), 12, 1);
-        fetches.asked(0).context().maxFetchBytes().hold(20_000);
-        assertThat(maxBytesOfAnotherFetch()).isEqualTo(UnsentResponses.SMALL_FETCH_BYTES);
+        fetches.asked(0).context().maxFetchBytes().hold(1_500_000);
+        assertThat(maxBytesOfAnotherFetch()).isEqualTo(ResponseMemory.SMALL_FETCH_BYTES);
         client.drop();
         fetches.answer(0, fetched(0));
         loop.run();
@@ -226,7 +235,7 @@ class BackpressureTest extends DispatcherFixture {
         assertThat(memoryOfAnotherFetch().isExhausted()).isTrue();
 
         slow.setPendingBytes(0);
-        loop.advance(ClientBacklogs.STALL_MS);
+        loop.advance(ResponseMemory.STALL_MS);
         assertThat(memoryOfAnotherFetch().isExhausted()).isFalse();
         loop.run();
         assertThat(connections).as("below the limit, clients may be slow").noneMatch(TestConnection::isClosed);
@@ -235,8 +244,9 @@ class BackpressureTest extends DispatcherFixture {
     @Test
     void atTheLimitTheBrokerClosesOnlyConnectionsThatHaveStalled() {
         TestConnection frozen = leaveUnread(2_000_000);
-        loop.advance(ClientBacklogs.STALL_MS);
+        loop.advance(ResponseMemory.STALL_MS);
         TestConnection recent = leaveUnread(1_000_000);
+        loop.advance(ResponseMemory.SWEEP_INTERVAL_MS);
         assertThat(memoryOfAnotherFetch().isExhausted()).isTrue();
         loop.run();
         assertThat(frozen.isClosed()).isTrue();
@@ -276,14 +286,14 @@ class BackpressureTest extends DispatcherFixture {
     @Test
     void aLargeResponseClosesStalledConnectionsThoughNobodyFetches() {
         TestConnection frozen = leaveUnread(3_000_000);
-        loop.advance(ClientBacklogs.STALL_MS);
+        loop.advance(ResponseMemory.STALL_MS);
         assertThat(describeLargeGroup().responses()).isEqualTo(1);
         assertThat(frozen.isClosed()).isTrue();
     }
 
     @Test
     void smallResponsesCountOnceTheyPileUp() {
-        int small = ClientBacklogs.FREE_BYTES / 2;
+        int small = ResponseMemory.FREE_BYTES / 2;
         for (int i = 0; i < 100; i++) {
             client.request(FetchRequest.builder().build(), 12, i);
             fetches.answer(i, fetched(small));

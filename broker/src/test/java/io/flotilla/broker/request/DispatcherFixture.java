@@ -2,7 +2,8 @@ package io.flotilla.broker.request;
 
 import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.env.ClientMemory;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
@@ -25,8 +26,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A dispatcher with handlers that answer when a test says so, and connections to it. */
 public abstract class DispatcherFixture {
     public static final int VERSION = 4;
-    final RequestLimits limits =
-            new RequestLimits(4, 10_000, 40_000, 1_000, 3_000_000, 5_000_000, new ClientMemory(1L << 30));
+    /** Allows 4.5 MB of responses, 3 MB of large requests, and writes of 131,072 elements. */
+    final MemoryPlan memory = new MemoryPlan(256 << 20, 12_000_000, () -> 0);
+
+    final RequestLimits limits = new RequestLimits(4, 10_000, 1_000, memory);
 
     @RegisterExtension
     final NoLeaks noLeaks = new NoLeaks();
@@ -63,15 +66,19 @@ public abstract class DispatcherFixture {
     public final List<TestConnection> connections = new ArrayList<>();
     public final TestConnection client = connect();
 
+    protected DispatcherFixture() {
+        memory.pool(Pool.REQUESTS).setLimit(40_000L);
+    }
+
     public final TestConnection connect() {
         TestConnection connection = new TestConnection(loop, dispatcher.client("PLAINTEXT"));
         connections.add(connection);
         return connection;
     }
 
-    /** Leaves unread responses and large requests only a quarter of their limits. */
+    /** Leaves unread responses and large requests only their guaranteed sizes. */
     final void fillClientMemory() {
-        limits.memory().newAccount().add(1L << 30);
+        memory.pool(Pool.PARTIAL_REQUESTS).add(1L << 30);
     }
 
     @AfterEach

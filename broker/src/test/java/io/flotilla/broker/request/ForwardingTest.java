@@ -3,7 +3,7 @@ package io.flotilla.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.env.ClientMemory;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.peer.PeerException;
@@ -106,7 +106,7 @@ class ForwardingTest {
         ControllerForwarder forwarder = new ControllerForwarder(nodeId, partition -> leader, peers, loop);
         return new Dispatcher(
                 new HandlerTable(List.of(handler), Optional::empty, loop, metrics),
-                RequestLimits.of(1 << 20, ClientMemory.uncapped()),
+                RequestLimits.of(new MemoryPlan(128 << 20, 128 << 20, () -> 0)),
                 forwarder,
                 largeRequestLoop,
                 loop,

@@ -3,7 +3,7 @@ package io.flotilla.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.env.ClientMemory;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Acls;
@@ -76,8 +76,8 @@ class GatekeeperTest {
 
     @Test
     void aClientCannotForwardUnderAnotherName() {
-        Dispatcher dispatcher = new Dispatcher(
-                table, RequestLimits.of(1 << 20, ClientMemory.uncapped()), null, loop, loop, new Metrics());
+        Dispatcher dispatcher =
+                new Dispatcher(table, RequestLimits.of(MemoryPlan.fixed(() -> 0)), null, loop, loop, new Metrics());
         TestConnection client = new TestConnection(loop, dispatcher.client("PLAINTEXT"));
         client.request(envelope(ADMIN.toString()), 0, 1);
         assertThat(client.isClosed()).isTrue();

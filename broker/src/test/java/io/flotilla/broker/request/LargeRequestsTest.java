@@ -3,6 +3,7 @@ package io.flotilla.broker.request;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
@@ -98,7 +99,7 @@ class LargeRequestsTest extends DispatcherFixture {
 
     @Test
     void aWriteOverItsLimitNeverReachesItsHandler() {
-        client.request(produceOf(LargeRequests.MAX_WRITE_ELEMENTS + 1), PRODUCE, 1);
+        client.request(produceOf(131_073), PRODUCE, 1);
         runBothLoops();
 
         assertThat(produces.asked).isEmpty();
@@ -106,8 +107,17 @@ class LargeRequestsTest extends DispatcherFixture {
     }
 
     @Test
+    void theLimitForWritesGrowsWithTheHeap() {
+        client.request(produceOf(131_072), PRODUCE, 1);
+        runBothLoops();
+        produces.answer(0, ProduceResponse.builder().build());
+        runBothLoops();
+        assertThat(client.responses()).isOne();
+    }
+
+    @Test
     void aReadMayBeLargerThanAWrite() {
-        client.request(fetchOf(LargeRequests.MAX_WRITE_ELEMENTS + 1), FETCH, 1);
+        client.request(fetchOf(131_073), FETCH, 1);
         runBothLoops();
 
         assertThat(fetches.asked).hasSize(1);
@@ -118,7 +128,8 @@ class LargeRequestsTest extends DispatcherFixture {
 
     @Test
     void theLargestRequestsTakeTurnsAndDelayNoSmallerOne() {
-        FetchRequest largest = fetchOf(LargeRequests.MAX_WRITE_ELEMENTS + 1);
+        memory.pool(Pool.LARGE_REQUESTS).setLimit(5_000_000L);
+        FetchRequest largest = fetchOf(LargeRequests.MAX_CONCURRENT_ELEMENTS + 1);
         client.request(largest, FETCH, 1);
         connect().request(largest, FETCH, 1);
         runBothLoops();

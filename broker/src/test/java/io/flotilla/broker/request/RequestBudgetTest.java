@@ -2,12 +2,14 @@ package io.flotilla.broker.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RequestBudgetTest {
-    private final RequestBudget budget = new RequestBudget(10);
+    private final RequestBudget budget = new RequestBudget(MemoryPool.standalone(Pool.REQUESTS, 10, () -> 0));
     private final List<String> woken = new ArrayList<>();
 
     /** Another thread may give the last bytes back just before somebody begins to wait for them. */
@@ -21,7 +23,7 @@ class RequestBudgetTest {
 
     @Test
     void theReserveTakesOneProduceOfEachPartitionUntilItIsFull() {
-        RequestBudget large = new RequestBudget(100);
+        RequestBudget large = new RequestBudget(MemoryPool.standalone(Pool.REQUESTS, 100, () -> 0));
         large.take(100);
         for (String topic : List.of("a", "a", "b", "c", "d")) {
             large.takeWhenAvailable(10, new ProduceTarget(topic, 0), inReserve -> woken.add(topic));

@@ -6,7 +6,8 @@ import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.heap.TestBudgets;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.quota.TestQuotas;
@@ -20,6 +21,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +43,9 @@ public final class TestClient {
     private final long connection = CONNECTIONS.incrementAndGet();
     private int maxFetchBytes = Integer.MAX_VALUE;
     private boolean memoryExhausted;
+    /** The delays that fetches have asked for, in milliseconds. */
+    public final List<Integer> responseDelays = new ArrayList<>();
+
     private FetchMemory fetchMemory = new FetchMemory() {
         @Override
         public int getAsInt() {
@@ -49,6 +55,11 @@ public final class TestClient {
         @Override
         public boolean isExhausted() {
             return memoryExhausted;
+        }
+
+        @Override
+        public void delayResponse(int ms) {
+            responseDelays.add(ms);
         }
     };
 
@@ -109,8 +120,12 @@ public final class TestClient {
     public static FetchHandler fetches(TestCluster cluster, int broker, boolean rackAware) {
         return new FetchHandler(
                 partitions(cluster, broker),
-                new FetchSessions(10, TestBudgets.create(cluster.loop), cluster.loop, new SplittableRandom(1)),
-                new WaitingFetches(TestBudgets.create(cluster.loop)),
+                new FetchSessions(
+                        10,
+                        MemoryPool.standalone(Pool.FETCH_SESSIONS, 1 << 30, cluster.loop::nanoTime),
+                        cluster.loop,
+                        new SplittableRandom(1)),
+                new WaitingFetches(MemoryPool.standalone(Pool.FETCHES, 1 << 30, cluster.loop::nanoTime)),
                 new NearestReplica(broker, rackAware),
                 MAX_FETCH_BYTES,
                 TestQuotas.NONE,

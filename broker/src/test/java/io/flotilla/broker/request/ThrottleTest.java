@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.TestQuotas;
@@ -73,7 +73,7 @@ class ThrottleTest {
                     Optional::empty,
                     clock,
                     test.metrics),
-            RequestLimits.of(1 << 30, ClientMemory.uncapped()),
+            RequestLimits.of(MemoryPlan.fixed(() -> 0)),
             null,
             test.quotas,
             loop,

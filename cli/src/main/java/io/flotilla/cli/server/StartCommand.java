@@ -5,6 +5,7 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Version;
@@ -108,7 +109,7 @@ public final class StartCommand implements Callable<Integer> {
                 System.getProperty("os.name"),
                 System.getProperty("os.arch"),
                 runtime.availableProcessors(),
-                runtime.maxMemory() >> 20,
+                MemoryPlan.jvmHeapBytes() >> 20,
                 ProcessHandle.current().pid());
         log.info("Properties, besides the defaults: {}", Json.line(BrokerSettings.printable(config)));
     }

@@ -1,6 +1,5 @@
 package io.flotilla.testkit.internal;
 
-import io.flotilla.broker.env.ClientMemory;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -62,11 +61,6 @@ final class BreakableNetwork implements Network {
             Supplier<ConnectionHandler> handlers)
             throws IOException {
         return remember(network.listen(address, maxFrameBytes, security, () -> new Handler(handlers.get())));
-    }
-
-    @Override
-    public ClientMemory clientMemory() {
-        return network.clientMemory();
     }
 
     private Listener remember(Listener listener) {

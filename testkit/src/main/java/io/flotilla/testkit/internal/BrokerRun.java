@@ -40,7 +40,8 @@ final class BrokerRun {
                 ports.files(),
                 ports.random(),
                 ports.allocator(),
-                ports.objectStore());
+                ports.objectStore(),
+                ports.memory());
         try {
             boolean http = config.explicit(BrokerProperties.METRICS_LISTENER) != null;
             broker = BrokerTestHooks.startWithModules(config, environment, metrics, http);

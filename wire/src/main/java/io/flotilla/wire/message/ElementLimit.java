@@ -27,7 +27,8 @@ public final class ElementLimit {
     }
 
     static ElementLimit of(ByteBuf in, int max) {
-        return in.readableBytes() <= max ? NONE : new ElementLimit(max);
+        int allowed = Math.min(max, MOST);
+        return in.readableBytes() <= allowed ? NONE : new ElementLimit(allowed);
     }
 
     /** Whether this limit made the read fail. */

@@ -1,7 +1,6 @@
 package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /**
  * Fetch (1), versions 4 to 18: committed records, from any replica, up to its high watermark or, for {@code read_committed}, its
@@ -33,8 +33,6 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
 
     /** A consumer that would wait longer asks again. One that has gone away is not noticed while its fetch waits. */
     private static final int MOST_WAIT_MS = 60_000;
-
-    private static final int ELEMENT_BYTES = 64;
 
     private final Partitions partitions;
     private final FetchSessions sessions;
@@ -76,7 +74,8 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         FetchSessions.Opened found =
                 sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, context.principal());
         if (found instanceof FetchSessions.Opened.Session opened) {
-            if (context.maxFetchBytes().isExhausted()) {
+            long heapBytes = WaitingFetches.heapBytes(opened.session().size(), heapBytes(request));
+            if (context.maxFetchBytes().isExhausted() || waiting.mustThrottle(heapBytes)) {
                 return CompletableFuture.completedFuture(throttled(opened));
             }
             List<FetchSession.Wanted> wanted = opened.session().wanted();
@@ -93,26 +92,31 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                     quotas.fetchBytes(context.principal(), context.clientId(), context.connectionId()));
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
             int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
-            CompletableFuture<FetchResponse> response =
-                    waiting.tryRun(wanted.size(), heapBytes(request), maxWaitMs, waitMs -> {
-                        Fetch.Limits limits = new Fetch.Limits(
-                                Math.min(request.minBytes(), maxBytes),
-                                maxBytes,
-                                waitMs,
-                                readCommitted,
-                                context.maxFetchBytes());
-                        return new Fetch(
-                                        context.loop(),
-                                        partitions,
-                                        context.permissions(),
-                                        wanted,
-                                        nearer,
-                                        limits,
-                                        clock.nanoTime())
-                                .run(context.apiVersion())
-                                .thenApply(answers -> respond(context, opened, wanted, answers));
-                    });
-            return response != null ? response : CompletableFuture.completedFuture(throttled(opened));
+            IntFunction<CompletableFuture<FetchResponse>> fetch = waitMs -> {
+                Fetch.Limits limits = new Fetch.Limits(
+                        Math.min(request.minBytes(), maxBytes),
+                        maxBytes,
+                        waitMs,
+                        readCommitted,
+                        context.maxFetchBytes());
+                return new Fetch(
+                                context.loop(),
+                                partitions,
+                                context.permissions(),
+                                wanted,
+                                nearer,
+                                limits,
+                                clock.nanoTime())
+                        .run(context.apiVersion())
+                        .thenApply(answers -> respond(context, opened, wanted, answers));
+            };
+            boolean waits = Math.min(request.minBytes(), maxBytes) > 0 && !wanted.isEmpty();
+            return waiting.run(
+                    context.maxFetchBytes(),
+                    heapBytes,
+                    maxWaitMs,
+                    fetch,
+                    waits ? FetchHandler::isEmpty : response -> false);
         }
         ErrorCode refused = ((FetchSessions.Opened.Refused) found).error();
         return CompletableFuture.completedFuture(error(context, request, refused, null));
@@ -130,16 +134,27 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                 .build();
     }
 
-    /** Estimates the heap that a request takes, with less work than {@link HeapSize#of} for its partitions. */
+    private static boolean isEmpty(FetchResponse response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .noneMatch(answer -> isReadable(answer.records())
+                        || answer.errorCode() != ErrorCode.NONE.code()
+                        || answer.preferredReadReplica() >= 0);
+    }
+
     private static long heapBytes(FetchRequest request) {
-        long bytes = HeapSize.of(request.rackId())
-                + HeapSize.of(request.clusterId())
-                + HeapSize.of(request.forgottenTopicsData());
+        long chars = request.rackId().length()
+                + (request.clusterId() == null ? 0L : request.clusterId().length());
+        long elements = 0;
         for (FetchRequest.Topic topic : request.topics()) {
-            bytes += HeapSize.of(topic.topic())
-                    + ELEMENT_BYTES * (1L + topic.partitions().size());
+            chars += topic.topic().length();
+            elements += 2L + topic.partitions().size();
         }
-        return bytes;
+        for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
+            chars += topic.topic().length();
+            elements += 2L + topic.partitions().size();
+        }
+        return 2 * chars + WaitingFetches.ELEMENT_BYTES * elements;
     }
 
     private FetchResponse respond(

@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.data;
 
-import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
@@ -149,13 +149,13 @@ final class FetchSession {
     }
 
     /** Charges the budget with what the request added or removed; false if it has no room, or the session has left the cache. */
-    boolean charge(HeapBudget budget) {
+    boolean charge(MemoryPool budget) {
         long counted = countedBytes.get();
         if (counted == heapBytes) {
             return true;
         }
         long growth = heapBytes - counted;
-        if (counted < 0 || !budget.hasRoom(growth, false) || !countedBytes.compareAndSet(counted, heapBytes)) {
+        if (counted < 0 || !budget.hasCapacity(growth) || !countedBytes.compareAndSet(counted, heapBytes)) {
             return false;
         }
         budget.add(growth);
@@ -163,7 +163,7 @@ final class FetchSession {
     }
 
     /** Frees the session's part of the budget for good. Any thread, also while a request uses the session. */
-    void release(HeapBudget budget) {
+    void release(MemoryPool budget) {
         budget.add(-Math.max(0, countedBytes.getAndSet(-1)));
     }
 

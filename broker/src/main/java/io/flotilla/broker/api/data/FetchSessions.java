@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
@@ -42,7 +42,7 @@ public final class FetchSessions {
     }
 
     private final int slots;
-    private final HeapBudget heap;
+    private final MemoryPool heap;
     private final Clock clock;
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
     private final AtomicInteger nextId;
@@ -52,7 +52,7 @@ public final class FetchSessions {
      * @param random says where ids begin: a client may come back with the id of a session that an earlier process of this broker had, and
      *     must not get what another client wants
      */
-    public FetchSessions(int slots, HeapBudget heap, Clock clock, RandomGenerator random) {
+    public FetchSessions(int slots, MemoryPool heap, Clock clock, RandomGenerator random) {
         this.slots = slots;
         this.heap = heap;
         this.clock = clock;
@@ -134,13 +134,13 @@ public final class FetchSessions {
     }
 
     private boolean makeRoom(long bytes) {
-        while (sessions.size() >= slots || !heap.hasRoom(bytes, true)) {
+        while (sessions.size() >= slots || !heap.hasSpareCapacity(bytes)) {
             FetchSession oldest = sessions.values().stream()
                     .min(Comparator.comparingLong(FetchSession::lastUsedNanos))
                     .orElse(null);
             if (oldest == null || clock.nanoTime() - oldest.lastUsedNanos() <= SAFE_NANOS) {
-                if (!heap.hasRoom(bytes, true)) {
-                    heap.reportRefusal();
+                if (!heap.hasSpareCapacity(bytes)) {
+                    heap.refuse();
                 }
                 return false;
             }

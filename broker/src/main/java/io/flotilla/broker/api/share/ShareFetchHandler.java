@@ -3,7 +3,6 @@ package io.flotilla.broker.api.share;
 import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.api.share.ShareSessions.Member;
 import io.flotilla.broker.api.share.ShareSessions.Session;
-import io.flotilla.broker.heap.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.replica.Replica;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -88,12 +88,37 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
                     respond(context, request, member, results, Map.of()).withThrottleTimeMs(FetchMemory.THROTTLE_MS));
         }
         return waiting.run(
-                        session.partitions().size(),
-                        HeapSize.of(request),
-                        waitMs(context, request),
-                        waitMs -> new ShareFetch(context, requests, session, limits(context, request, waitMs))
-                                .run(acknowledged))
-                .thenApply(outcomes -> respond(context, request, member, acknowledged.join(), outcomes));
+                context.maxFetchBytes(),
+                WaitingFetches.heapBytes(session.partitions().size(), heapBytes(request)),
+                waitMs(context, request),
+                waitMs -> new ShareFetch(context, requests, session, limits(context, request, waitMs))
+                        .run(acknowledged)
+                        .thenApply(outcomes -> respond(context, request, member, acknowledged.join(), outcomes)),
+                ShareFetchHandler::isEmpty);
+    }
+
+    private static boolean isEmpty(ShareFetchResponse response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(answer -> answer.acquiredRecords().isEmpty() && answer.errorCode() == ErrorCode.NONE.code());
+    }
+
+    private static long heapBytes(ShareFetchRequest request) {
+        long elements = 0;
+        long bytes = 2L * Objects.toString(request.groupId(), "").length();
+        for (var topic : request.topics()) {
+            elements += 2L + topic.partitions().size();
+            for (var partition : topic.partitions()) {
+                for (var batch : partition.acknowledgementBatches()) {
+                    elements += 2;
+                    bytes += (long) Integer.BYTES * batch.acknowledgeTypes().size();
+                }
+            }
+        }
+        for (var topic : request.forgottenTopicsData()) {
+            elements += 2L + topic.partitions().size();
+        }
+        return bytes + WaitingFetches.ELEMENT_BYTES * elements;
     }
 
     @Override
@@ -123,11 +148,16 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
         if (refusal.error() != ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
             throw refusal;
         }
-        return waiting.run(0, HeapSize.of(request), waitMs(context, request), waitMs -> {
-            CompletableFuture<ShareFetchResponse> later = new CompletableFuture<>();
-            context.loop().schedule(() -> later.completeExceptionally(refusal), waitMs);
-            return later;
-        });
+        return waiting.run(
+                context.maxFetchBytes(),
+                WaitingFetches.heapBytes(0, heapBytes(request)),
+                waitMs(context, request),
+                waitMs -> {
+                    CompletableFuture<ShareFetchResponse> later = new CompletableFuture<>();
+                    context.loop().schedule(() -> later.completeExceptionally(refusal), waitMs);
+                    return later;
+                },
+                ShareFetchHandler::isEmpty);
     }
 
     private void verifyAdded(RequestContext context, Session session) {

@@ -1,7 +1,6 @@
 package io.flotilla.broker.api.share;
 
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ErrorCode;
@@ -26,7 +25,7 @@ public final class ShareSessions {
     private static final int PARTITION_BYTES = 100;
 
     private final int maxSessions;
-    private final HeapBudget heap;
+    private final MemoryPool heap;
     private final BiConsumer<String, String> onClose;
     private final ConcurrentHashMap<Member, Session> sessions = new ConcurrentHashMap<>();
 
@@ -47,12 +46,12 @@ public final class ShareSessions {
             List<PartitionId> added,
             AtomicBoolean ended) {
         long heapBytes() {
-            return SESSION_BYTES + HeapSize.of(member.groupId()) + (long) PARTITION_BYTES * partitions.size();
+            return SESSION_BYTES + 2L * member.groupId().length() + (long) PARTITION_BYTES * partitions.size();
         }
     }
 
     /** {@code onClose} gets the group id and member id of each session that ends without a successor. */
-    public ShareSessions(int maxSessions, HeapBudget heap, BiConsumer<String, String> onClose) {
+    public ShareSessions(int maxSessions, MemoryPool heap, BiConsumer<String, String> onClose) {
         this.maxSessions = maxSessions;
         this.heap = heap;
         this.onClose = onClose;
@@ -89,8 +88,8 @@ public final class ShareSessions {
 
     private void count(@Nullable Session before, Session after) {
         long growth = after.heapBytes() - (before == null ? 0 : before.heapBytes());
-        if (!heap.hasRoom(growth, before == null)) {
-            throw new ApiException(ErrorCode.SHARE_SESSION_LIMIT_REACHED, heap.reportRefusal());
+        if (before == null ? !heap.hasSpareCapacity(growth) : !heap.hasCapacity(growth)) {
+            throw new ApiException(ErrorCode.SHARE_SESSION_LIMIT_REACHED, heap.refuse());
         }
         heap.add(growth);
     }

@@ -179,9 +179,10 @@ public final class BrokerProperties {
             .range(1, LONG_MAX)
             .reading("-1", null)
             .byDefault("268435456")
+            .changeable()
             .doc("Bytes of requests kept in memory until they are answered, as those with records are, over all"
                     + " connections; while above it, produces beyond 64 KiB a connection wait, except one for each partition, within a quarter more."
-                    + " Unless set, at most a quarter of the heap's size."
+                    + " Unless set, the memory plan may lower it."
                     + " Kafka's default is no limit.");
 
     public static final Property<Integer> FETCH_MAX_BYTES = Property.integer("fetch.max.bytes")
@@ -344,6 +345,7 @@ public final class BrokerProperties {
                             SOCKET_SEND_BUFFER,
                             SOCKET_RECEIVE_BUFFER)),
             new Section("Tiered storage: uploads", UploadProperties.ALL),
+            new Section("Memory", MemoryProperties.ALL),
             new Section("Quotas", QuotaProperties.ALL),
             new Section("Metrics", MetricsProperties.ALL),
             new Section("Web console", ConsoleProperties.ALL),

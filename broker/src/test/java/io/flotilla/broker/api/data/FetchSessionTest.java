@@ -4,8 +4,9 @@ import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.data.FetchSessions.Opened;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
+import io.flotilla.broker.memory.FullPools;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
@@ -44,7 +45,7 @@ class FetchSessionTest {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    private final HeapBudget heap = TestBudgets.create(cluster.loop);
+    private final MemoryPool heap = MemoryPool.standalone(Pool.FETCHES, 1 << 30, cluster.loop::nanoTime);
     private final FetchSessions sessions = new FetchSessions(SLOTS, heap, cluster.loop, new SplittableRandom(1));
     private final TestClient client = new TestClient(cluster);
     private FetchHandler handler;
@@ -65,7 +66,7 @@ class FetchSessionTest {
         return handler(ofProcess, quotas, heap);
     }
 
-    private FetchHandler handler(FetchSessions ofProcess, Quotas quotas, HeapBudget ofFetches) {
+    private FetchHandler handler(FetchSessions ofProcess, Quotas quotas, MemoryPool ofFetches) {
         return new FetchHandler(
                 TestClient.partitions(cluster, leader),
                 ofProcess,
@@ -320,7 +321,7 @@ class FetchSessionTest {
     @Test
     void withoutHeapAFetchIsAnsweredWithoutSessionUntilAnIdleOneGivesWay() {
         int idle = newSession();
-        TestBudgets.fill(heap);
+        FullPools.leaveSpare(heap, 0);
         FetchResponse response = fetch(request(0, 0, two(0, 0)));
         assertThat(response.sessionId()).isZero();
         assertThat(partitions(response)).containsExactly(0);
@@ -333,32 +334,27 @@ class FetchSessionTest {
     @Test
     void aSessionThatOutgrowsTheHeapEndsAndFreesIt() {
         int session = fetch(request(0, 0, two(0, 0))).sessionId();
-        long others = TestBudgets.exhaust(heap);
+        long others = FullPools.exhaust(heap);
         assertError(fetch(request(session, 1, two(0, 0))), ErrorCode.NONE);
         assertError(fetch(request(session, 2, two(0, 1))), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         assertThat(heap.usedBytes()).isEqualTo(others);
     }
 
     @Test
-    void aWaitingFetchTakesHeapAndEndsEarlyIfThereIsNone() {
+    void aWaitingFetchTakesHeapAndWithoutAnyOnlyAnEmptyResponseWaits() {
         FetchRequest idle =
                 request(0, -1, two(0, 0, 1)).minBytes(1).maxWaitMs(1000).build();
         CompletableFuture<FetchResponse> first = client.ask(handler, LATEST, idle);
         assertThat(heap.usedBytes()).isPositive();
 
-        long others = TestBudgets.exhaust(heap);
-        CompletableFuture<FetchResponse> second = client.ask(handler, LATEST, idle);
-        assertThat(second).isNotDone();
-        cluster.loop.advance(WaitingFetches.SHORT_WAIT_MS);
-        assertThat(second).isDone();
+        long others = FullPools.exhaust(heap);
+        assertThat(client.ask(handler, LATEST, idle)).isDone();
+        assertThat(client.responseDelays).containsExactly(1000);
         assertThat(first).isNotDone();
-        FetchRequest large = request(0, -1, two(0, new int[1_000]))
-                .minBytes(1)
-                .maxWaitMs(1000)
-                .build();
-        assertThat(client.ask(handler, LATEST, large))
-                .as("a large one does not wait at all")
-                .isDone();
+
+        cluster.produce(TWO, leader, Batches.of("a"));
+        assertThat(client.ask(handler, LATEST, idle)).isDone();
+        assertThat(client.responseDelays).as("records leave at once").hasSize(1);
 
         cluster.loop.advance(1000);
         assertThat(heap.usedBytes()).isEqualTo(others);
@@ -379,12 +375,12 @@ class FetchSessionTest {
         int session = opening.join().sessionId();
 
         // The sessions keep their room.
-        HeapBudget ofFetches = TestBudgets.create(cluster.loop);
-        TestBudgets.exhaust(ofFetches);
+        MemoryPool ofFetches = MemoryPool.standalone(Pool.FETCHES, 1 << 30, cluster.loop::nanoTime);
+        FullPools.exhaust(ofFetches);
         handler = handler(sessions, TestQuotas.NONE, ofFetches);
         // All arrive before the quorum confirms the first.
         List<CompletableFuture<FetchResponse>> running = new ArrayList<>();
-        for (int i = 0; i < WaitingFetches.MAX_RUNNING_WITHOUT_ROOM; i++) {
+        for (int i = 0; i < WaitingFetches.MAX_RUNNING_PAST_LIMIT; i++) {
             running.add(client.start(handler, LATEST, request(0, -1, topic).build()));
         }
         var full = client.start(handler, LATEST, request(0, 0, topic).build());

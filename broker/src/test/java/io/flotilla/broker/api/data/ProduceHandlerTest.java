@@ -4,7 +4,7 @@ import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
-import io.flotilla.broker.env.ClientMemory;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
@@ -173,7 +173,7 @@ class ProduceHandlerTest {
         Metrics metrics = new Metrics();
         HandlerTable table = new HandlerTable(List.of(handler(broker)), Optional::empty, cluster.loop, metrics);
         Dispatcher dispatcher = new Dispatcher(
-                table, RequestLimits.of(1 << 20, ClientMemory.uncapped()), null, cluster.loop, cluster.loop, metrics);
+                table, RequestLimits.of(MemoryPlan.fixed(() -> 0)), null, cluster.loop, cluster.loop, metrics);
         return new TestConnection(cluster.loop, dispatcher.client("PLAINTEXT"));
     }
 

@@ -9,8 +9,8 @@ import io.flotilla.broker.config.GroupConfig;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -66,7 +66,7 @@ abstract class ShareFixture {
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
-    final HeapBudget heap = TestBudgets.create(cluster.loop);
+    final MemoryPool heap = MemoryPool.standalone(Pool.SHARE_SESSIONS, 1 << 30, cluster.loop::nanoTime);
     final MemoryStateStore store = new MemoryStateStore();
     final ShareMetrics metrics = ShareMetrics.in(new Metrics());
     final Map<String, String> config = new HashMap<>(Map.of("share.auto.offset.reset", "earliest"));

@@ -2,7 +2,7 @@ package io.flotilla.broker.api.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.heap.TestBudgets;
+import io.flotilla.broker.memory.FullPools;
 import io.flotilla.wire.frame.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +12,7 @@ class ShareHeapTest extends ShareFixture {
     void aFullBrokerOpensNoSessionAndServesExistingOnes() {
         Member member = new Member();
         assertThat(member.fetch()).isEmpty();
-        TestBudgets.exhaust(heap);
+        FullPools.exhaust(heap);
 
         Member late = new Member();
         var answer = late.send(late.request());
@@ -23,20 +23,21 @@ class ShareHeapTest extends ShareFixture {
     }
 
     @Test
-    void withoutHeapAFetchEndsEarly() {
+    void withoutHeapOnlyTheResponseOfAnIdleFetchWaits() {
         Member member = new Member();
         assertThat(member.fetch()).isEmpty();
-        TestBudgets.exhaust(heap);
+        FullPools.exhaust(heap);
         var answer = member.send(member.request().maxWaitMs(10_000));
         cluster.loop.advance(100);
         assertThat(ranges(answer)).isEmpty();
+        assertThat(member.client.responseDelays).containsExactly(10_000);
     }
 
     @Test
     void aSharePartitionWaitsForRoomAndFreesItWhenIdle() {
         produce(1);
-        long others = TestBudgets.LIMIT - 1_000; // Leaves room for a session, but not for a partition.
-        heap.add(others);
+        long others = FullPools.leaveSpare(heap, 1_000); // Leaves room for a session, but not for a partition.
+
         Member member = new Member();
         assertThat(member.fetch()).isEmpty();
 
