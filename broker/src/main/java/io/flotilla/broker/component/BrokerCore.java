@@ -1,5 +1,6 @@
 package io.flotilla.broker.component;
 
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
@@ -29,6 +30,8 @@ public interface BrokerCore {
     BrokerConfig config();
 
     Metrics metrics();
+
+MemoryPlan memory();
 
     Clock clock();
 

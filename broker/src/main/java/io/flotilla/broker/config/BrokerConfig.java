@@ -3,7 +3,6 @@ package io.flotilla.broker.config;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.properties.BrokerProperties;
-import io.flotilla.broker.config.properties.CleanerProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
@@ -24,8 +23,7 @@ import java.util.TreeMap;
  * Reading a property is a map lookup: keep what a hot path needs in a field.
  */
 public final class BrokerConfig {
-    /** The keys of compaction take this part of the heap at most. */
-    private static final int KEY_MAP_SHARE = 4;
+    
 
     private final SortedMap<String, String> texts;
     private final SortedMap<String, String> derived;
@@ -185,9 +183,5 @@ public final class BrokerConfig {
         return configured > 0 ? configured : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    /** Most memory for the keys of partitions that are being compacted, in bytes: never so much that a small heap is used up. */
-    public long keyMapBytes() {
-        return Math.min(
-                get(CleanerProperties.DEDUPE_BUFFER_BYTES), Runtime.getRuntime().maxMemory() / KEY_MAP_SHARE);
-    }
+    
 }

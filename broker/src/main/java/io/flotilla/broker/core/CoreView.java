@@ -1,5 +1,6 @@
 package io.flotilla.broker.core;
 
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.component.BrokerCore;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
@@ -45,6 +46,8 @@ public final class CoreView implements BrokerCore {
     public Metrics metrics() {
         return parts.metrics();
     }
+
+@Override public MemoryPlan memory() { return parts.memory(); }
 
     @Override
     public Clock clock() {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.features;
 
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.CleanerProperties;
@@ -52,7 +53,7 @@ public final class MaintenanceComponent implements Component {
                         config.get(CleanerProperties.THREADS),
                         config.get(CleanerProperties.BACKOFF_MS),
                         config.get(CleanerProperties.IO_BYTES_PER_SECOND),
-                        config.keyMapBytes()),
+                        config.get(CleanerProperties.DEDUPE_BUFFER_BYTES), parts.memory().pool(Pool.CLEANER)),
                 metrics);
     }
 

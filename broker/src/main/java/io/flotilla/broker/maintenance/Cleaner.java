@@ -1,5 +1,6 @@
 package io.flotilla.broker.maintenance;
 
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
@@ -47,7 +48,9 @@ public final class Cleaner {
      * @param bytesPerSecond most bytes read and written, by all together
      * @param keyMapBytes memory for keys, of all together
      */
-    public record Settings(int threads, long backoffMs, double bytesPerSecond, long keyMapBytes) {}
+    public record Settings(int threads, long backoffMs, double bytesPerSecond, long keyMapBytes, MemoryPool memory) {
+/** The memory for the keys of a compaction that starts now. */
+long keyMapBytesEach() { return Math.min(keyMapBytes, memory.limitBytes()) / threads; } }
 
     /** A partition and what there is to compact of it. */
     private record Candidate(Replica replica, LogCompaction.Backlog backlog, long tombstonesDueMs, boolean isCorrupt) {
@@ -186,7 +189,7 @@ public final class Cleaner {
                         blocking,
                         clock,
                         peers,
-                        settings.keyMapBytes() / settings.threads(),
+                        settings.keyMapBytesEach(), settings.memory(),
                         settings.bytesPerSecond() / settings.threads(),
                         metrics)
                 .run(scope)

@@ -1,5 +1,6 @@
 package io.flotilla.broker.maintenance;
 
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
@@ -58,7 +59,7 @@ public final class Compaction {
     private final Executor blocking;
     private final Clock clock;
     private final PeerCopies peers;
-    private final long keyMapBytes;
+    private final long keyMapBytes; private final MemoryPool memory;
     private final double bytesPerSecond;
     private final RateLimiter limiter;
     private final Metrics metrics;
@@ -74,7 +75,7 @@ public final class Compaction {
             Executor blocking,
             Clock clock,
             PeerCopies peers,
-            long keyMapBytes,
+            long keyMapBytes, MemoryPool memory,
             double bytesPerSecond,
             Metrics metrics) {
         this.replica = replica;
@@ -82,7 +83,7 @@ public final class Compaction {
         this.blocking = blocking;
         this.clock = clock;
         this.peers = peers;
-        this.keyMapBytes = keyMapBytes;
+        this.keyMapBytes = keyMapBytes; this.memory = memory;
         this.bytesPerSecond = bytesPerSecond;
         this.limiter = new RateLimiter(() -> bytesPerSecond, 0, clock::nanoTime);
         this.metrics = metrics;
@@ -141,7 +142,7 @@ public final class Compaction {
         if (plan == null) {
             ended.complete(Outcome.NOTHING);
         } else {
-            compactor = new Compactor(replica.log().compaction().files(), plan);
+            compactor = new Compactor(replica.log().compaction().files(), plan); memory.hold(compactor.keyMapBytes(), ended);
             step();
         }
     }

@@ -199,10 +199,7 @@ public final class MemoryPool {
         return refusals.get();
     }
 
-    /** Counts a wait for this pool in a queue of the caller's own. */
-    public void recordWait(long nanos) {
-        waitedNanos.addAndGet(nanos);
-    }
+    
 
     /** The sum of all finished waits. */
     public long waitedNanos() {

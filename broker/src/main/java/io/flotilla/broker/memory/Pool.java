@@ -13,7 +13,7 @@ public enum Pool {
     PRODUCERS(HEAP, 16, 128, "Idle producers expire early. Shorten producer.id.expiration.ms, or add heap."),
     REPLICAS(HEAP, 16, 208, "Add brokers or heap."),
     LOG_CACHES(HEAP, 16, 32, "Reads load indexes from disk more often. Add heap."),
-    CLEANER(HEAP, 8, 128, "Compaction takes more passes. Add heap."),
+    CLEANER(HEAP, 8, 64, "Compaction takes more passes. Add heap."),
     REMOTE_READS(HEAP, 0, 64, "Reads of tiered records take turns. Raise remote.storage.read.buffer.bytes."),
     SCHEMAS(HEAP, 0, 128, "The registry refuses new schemas. Delete some, or raise schema.registry.max.total.bytes."),
     FETCHES(HEAP, 16, 128, "Idle consumers may get new records up to fetch.max.wait.ms late. Add heap."),

@@ -1,5 +1,6 @@
 package io.flotilla.broker.remote;
 
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,13 +53,13 @@ final class ChunkBuffer {
     private final Queue<Reservation> waiting = new ArrayDeque<>();
 
     /** Of entries and running downloads. Above the capacity only for a single chunk that is larger. */
-    private final AtomicLong usedBytes = new AtomicLong();
+    private final MemoryPool memory;
 
     private long passedBytes;
     private boolean ticking;
 
-    ChunkBuffer(long capacity, EventLoop loop, Clock clock) {
-        this.capacity = capacity;
+    ChunkBuffer(MemoryPool memory, EventLoop loop, Clock clock) {
+        this.memory = memory; this.capacity = memory.limitBytes();
         this.loop = loop;
         this.clock = clock;
     }
@@ -72,7 +72,7 @@ final class ChunkBuffer {
 
     /** Any thread. */
     long usedBytes() {
-        return usedBytes.get();
+        return memory.usedBytes();
     }
 
     /**
@@ -107,7 +107,7 @@ final class ChunkBuffer {
     }
 
     void cancel(Chunk chunk) {
-        usedBytes.addAndGet(-chunk.bytes());
+        memory.add(-chunk.bytes());
         grant();
     }
 
@@ -135,7 +135,7 @@ final class ChunkBuffer {
     private void grant() {
         while (!waiting.isEmpty() && makeRoom(waiting.element().bytes())) {
             Reservation next = waiting.remove();
-            usedBytes.addAndGet(next.bytes());
+            memory.add(next.bytes());
             next.granted().complete(null);
         }
     }
@@ -166,7 +166,7 @@ final class ChunkBuffer {
     private void remove(Chunk chunk) {
         entries.remove(chunk);
         usedNanos.remove(chunk);
-        usedBytes.addAndGet(-chunk.bytes());
+        memory.add(-chunk.bytes());
         if (passed.remove(chunk)) {
             passedBytes -= chunk.bytes();
         }

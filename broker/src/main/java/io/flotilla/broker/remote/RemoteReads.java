@@ -1,5 +1,7 @@
 package io.flotilla.broker.remote;
 
+import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.env.Environment;
@@ -49,7 +51,7 @@ public final class RemoteReads {
         this.chunkBytes = (int) Math.min(MAX_CHUNK_BYTES, bufferBytes / MIN_CHUNKS_IN_BUFFER);
         ObjectReader reader = new ObjectReader(store);
         this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
-        this.buffer = new ChunkBuffer(bufferBytes, loop, environment.clock());
+        MemoryPool memory = environment.memory().pool(Pool.REMOTE_READS); memory.setLimit(bufferBytes); this.buffer = new ChunkBuffer(memory, loop, environment.clock());
         this.health = new StoreHealth(environment.clock());
         this.downloads = new Downloads(
                 scheduler.pool("remote-read", Connections.threadsFor(threads)),

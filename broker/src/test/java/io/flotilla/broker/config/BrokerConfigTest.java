@@ -136,16 +136,7 @@ class BrokerConfigTest {
         assertThat(config.get(BrokerProperties.DEFAULT_REPLICATION_FACTOR)).isEqualTo(3);
     }
 
-    /** A broker ends when its heap is full, and would end again after each start. */
-    @Test
-    void theKeysOfCompactionLeaveRoomInTheHeap() {
-        String size = "log.cleaner.dedupe.buffer.size";
-        assertThat(BrokerConfig.of(Map.of("node.id", "1", size, "2000000")).keyMapBytes())
-                .isEqualTo(2_000_000);
-        assertThat(BrokerConfig.of(Map.of("node.id", "1", size, Long.toString(1L << 50)))
-                        .keyMapBytes())
-                .isEqualTo(Runtime.getRuntime().maxMemory() / 4);
-    }
+    
 
     @Test
     void brokersMayReachABrokerOnAllInterfacesByAnotherNameThanClients() {

@@ -1,5 +1,7 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.memory.MemoryPool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.ScarceMemory;
@@ -357,13 +359,13 @@ public final class TestBroker {
 
     /** Compacts a replica as far as it can be now. */
     public CompletableFuture<Compaction.Outcome> compact(Replica replica) {
-        return new Compaction(replica, loop, disk, loop, copies, 1 << 20, Double.MAX_VALUE, new Metrics())
+        return new Compaction(replica, loop, disk, loop, copies, 1 << 20, MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime), Double.MAX_VALUE, new Metrics())
                 .run(Compaction.Scope.ALL);
     }
 
     /** A cleaner with one thread; not started. */
     public Cleaner cleaner(long backoffMs, Metrics metrics) {
-        Cleaner.Settings settings = new Cleaner.Settings(1, backoffMs, Double.MAX_VALUE, 1 << 20);
+        Cleaner.Settings settings = new Cleaner.Settings(1, backoffMs, Double.MAX_VALUE, 1 << 20, MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime));
         return new Cleaner(loop, disk, loop, replicas, copies, settings, metrics);
     }
 

@@ -90,4 +90,5 @@ final class KeyOffsets {
             slot = slot + 1 == slotCount ? 0 : slot + 1;
         }
     }
-}
+
+long bytes() { return (long) slotCount * ENTRY_BYTES; } }

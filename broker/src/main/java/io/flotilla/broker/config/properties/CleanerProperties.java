@@ -33,8 +33,8 @@ public final class CleanerProperties {
             .acceptingFrom(0)
             .byDefault("134217728")
             .doc(
-                    "Most memory for the keys of the partitions that are being compacted, in bytes: 32 for each key. Never more than a"
-                            + " quarter of the heap. A partition with more new keys than that takes several passes.");
+                    "Most memory for the keys of the partitions that are being compacted, in bytes: 32 for each key. Never more than the cleaner's"
+                            + " share of the memory plan. A partition with more new keys than that takes several passes.");
 
     public static final Property<Double> MIN_CLEANABLE_RATIO = Property.decimal("log.cleaner.min.cleanable.ratio")
             .range(0, 1)
