@@ -1,6 +1,5 @@
 package io.flotilla.broker.request;
 
-import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,39 +7,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Limits how often a request names the same thing. As in Kafka, each mention gets its own answer, so a few bytes repeated could
- * otherwise ask for more copies of a large description than the heap holds. Stateless.
+ * Drops the mentions of one thing in a request after the tenth. As in Kafka, each mention gets its own answer, so a few bytes repeated
+ * could otherwise ask for more copies of a large description than the heap holds. Not thread-safe.
  */
 @NullMarked
 public final class Repeats {
     private static final int MAX_MENTIONS = 10;
 
-    private Repeats() {}
+    private final Map<Object, Integer> mentions = new HashMap<>(); private final Map<String, Repeats> nested = new HashMap<>();
 
-    /** Throws {@link ApiException} with INVALID_REQUEST if an id occurs too often. */
-    public static void check(List<String> ids) {
-        count(ids, new HashMap<>(), "id");
-    }
+    public static List<String> limit(List<String> ids) { return new Repeats().limit(ids, id -> id); }
 
-    /** Throws {@link ApiException} with INVALID_REQUEST if a partition occurs too often, in all entries of its topic together. */
-    public static <T> void checkPartitions(
-            List<T> topics, Function<T, String> name, Function<T, List<Integer>> partitions) {
-        Map<String, Map<Integer, Integer>> mentions = new HashMap<>();
-        for (T topic : topics) {
-            count(
-                    partitions.apply(topic),
-                    mentions.computeIfAbsent(name.apply(topic), key -> new HashMap<>()),
-                    "partition");
-        }
-    }
+    /** Returns the counts within one group or topic. */
+    public Repeats within(String name) { return nested.computeIfAbsent(name, absent -> new Repeats()); }
 
-    private static <K> void count(List<K> keys, Map<K, Integer> mentions, String what) {
-        for (K key : keys) {
-            if (mentions.merge(key, 1, Integer::sum) > MAX_MENTIONS) {
-                // Without the key: the response repeats this message for every element.
-                throw new ApiException(
-                        ErrorCode.INVALID_REQUEST, "Name each " + what + " at most " + MAX_MENTIONS + " times");
-            }
-        }
+    /** Returns the elements to answer. It counts their keys together with those of earlier calls. */
+    public <T> List<T> limit(List<T> elements, Function<T, ? extends Comparable<?>> key) {
+        return elements.stream().filter(element -> mentions.merge(key.apply(element), 1, Integer::sum) <= MAX_MENTIONS).toList();
     }
 }

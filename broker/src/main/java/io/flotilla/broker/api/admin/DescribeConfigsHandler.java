@@ -43,6 +43,9 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
      */
     private static final int MAX_RESOURCES = 10_000;
 
+/** Without synonyms and documentation, this many groups with default settings do not count either. */
+private static final int MAX_FREE_GROUPS = 50_000;
+
     /** A broker has about as many settings as this many groups. */
     private static final int BROKER_WEIGHT = 25;
 
@@ -72,9 +75,9 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         List<DescribeConfigsResponse.Resource> results = new ArrayList<>();
         Set<String> topics = new HashSet<>();
         Set<String> groups = new HashSet<>();
-        int left = MAX_RESOURCES;
+        int left = MAX_RESOURCES; int freeGroups = request.includeSynonyms() || request.includeDocumentation() ? 0 : MAX_FREE_GROUPS;
         for (Resource resource : request.resources()) {
-            int weight = weight(image, resource, topics, groups);
+            int weight = weight(image, resource, topics, groups, freeGroups);
             if (weight > left) {
                 results.add(failed(resource, ErrorCode.POLICY_VIOLATION, TOO_MANY));
                 continue;
@@ -114,11 +117,11 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
     }
 
     /** Returns what a resource counts towards {@link #MAX_RESOURCES}, and adds it to the topics or groups seen so far. */
-    private static int weight(MetadataImage image, Resource resource, Set<String> topics, Set<String> groups) {
+    private static int weight(MetadataImage image, Resource resource, Set<String> topics, Set<String> groups, int freeGroups) {
         String name = resource.resourceName();
         return switch (resource.resourceType()) {
             case ConfigResource.TOPIC -> topics.add(name) ? 0 : 1;
-            case ConfigResource.GROUP -> !image.groupConfigs(name).isEmpty() && groups.add(name) ? 0 : 1;
+            case ConfigResource.GROUP -> (groups.size() < freeGroups || !image.groupConfigs(name).isEmpty()) && groups.add(name) ? 0 : 1;
             case ConfigResource.BROKER, ConfigResource.BROKER_LOGGER -> BROKER_WEIGHT;
             default -> 1;
         };

@@ -37,16 +37,12 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
     @Override
     public CompletableFuture<DescribeProducersResponse> handle(
             RequestContext context, DescribeProducersRequest request) {
-        Repeats.checkPartitions(
-                request.topics(),
-                DescribeProducersRequest.Topic::name,
-                DescribeProducersRequest.Topic::partitionIndexes);
+        Repeats repeats = new Repeats();
         MetadataImage image = partitions.image();
         return PartitionCalls.gather(request.topics(), topic -> {
                     TopicInfo info = image.topic(topic.name());
                     String problem = TopicNames.problem(topic.name());
-                    return PartitionCalls.gather(
-                                    topic.partitionIndexes(),
+                    return PartitionCalls.gather(repeats.within(topic.name()).limit(topic.partitionIndexes(), index -> index),
                                     partition -> problem == null
                                             ? describe(info, partition)
                                             : CompletableFuture.completedFuture(

@@ -50,10 +50,9 @@ public final class ConsumerGroupDescribeHandler
         if (!ConsumerGroupHeartbeatHandler.isEnabled(metadata)) {
             return CompletableFuture.failedFuture(ConsumerGroupHeartbeatHandler.disabled(metadata));
         }
-        Repeats.check(request.groupIds());
         return PartitionCalls.gatherInSlices(
                         context.loop(),
-                        request.groupIds(),
+                        Repeats.limit(request.groupIds()),
                         id -> describe(id, context.permissions(), request.includeAuthorizedOperations()))
                 .thenApply(groups -> new ConsumerGroupDescribeResponse(0, groups));
     }

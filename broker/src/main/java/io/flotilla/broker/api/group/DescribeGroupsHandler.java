@@ -33,10 +33,9 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
 
     @Override
     public CompletableFuture<DescribeGroupsResponse> handle(RequestContext context, DescribeGroupsRequest request) {
-        Repeats.check(request.groups());
         return PartitionCalls.gatherInSlices(
                         context.loop(),
-                        request.groups(),
+                        Repeats.limit(request.groups()),
                         id -> GroupCalls.part(
                                 coordinators.read(id, machine -> machine.describe(id)),
                                 found -> found == null

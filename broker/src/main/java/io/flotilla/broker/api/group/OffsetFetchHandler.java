@@ -22,10 +22,8 @@ import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -62,8 +60,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     public CompletableFuture<OffsetFetchResponse> handle(RequestContext context, OffsetFetchRequest request) {
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         MetadataImage image = metadata.image();
-        List<OffsetFetchRequest.Group> asked = groups(context, request);
-        checkRepeats(asked, byId);
+        List<OffsetFetchRequest.Group> asked = limitRepeats(groups(context, request), byId);
         return PartitionCalls.gatherInSlices(
                         context.loop(),
                         asked,
@@ -88,23 +85,17 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     }
 
     /** Partitions count too, because an offset's metadata may have kilobytes. */
-    private static void checkRepeats(List<OffsetFetchRequest.Group> groups, boolean byId) {
-        Repeats.check(groups.stream().map(OffsetFetchRequest.Group::groupId).toList());
-        Map<String, List<OffsetFetchRequest.GroupTopic>> topicsByGroup = new HashMap<>();
-        for (OffsetFetchRequest.Group group : groups) {
-            if (group.topics() != null) {
-                topicsByGroup
-                        .computeIfAbsent(group.groupId(), id -> new ArrayList<>())
-                        .addAll(group.topics());
-            }
-        }
-        for (List<OffsetFetchRequest.GroupTopic> topics : topicsByGroup.values()) {
-            Repeats.checkPartitions(
-                    topics,
-                    topic -> byId ? topic.topicId().toString() : topic.name(),
-                    OffsetFetchRequest.GroupTopic::partitionIndexes);
-        }
-    }
+    private static List<OffsetFetchRequest.Group> limitRepeats(List<OffsetFetchRequest.Group> groups, boolean byId) {
+Repeats repeats = new Repeats();
+return repeats.limit(groups, OffsetFetchRequest.Group::groupId).stream().map(group -> limitRepeats(group, repeats.within(group.groupId()), byId)).toList(); }
+
+private static OffsetFetchRequest.Group limitRepeats(OffsetFetchRequest.Group group, Repeats repeats, boolean byId) {
+if (group.topics() == null) { return group; }
+List<OffsetFetchRequest.GroupTopic> topics = new ArrayList<>();
+for (OffsetFetchRequest.GroupTopic topic : group.topics()) {
+Repeats ofTopic = repeats.within(byId ? topic.topicId().toString() : topic.name());
+topics.add(new OffsetFetchRequest.GroupTopic(topic.name(), topic.topicId(), ofTopic.limit(topic.partitionIndexes(), index -> index))); }
+return new OffsetFetchRequest.Group(group.groupId(), group.memberId(), group.memberEpoch(), topics); }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAllowed(
             Permissions permissions,

@@ -34,9 +34,8 @@ public final class StreamsGroupDescribeHandler
     @Override
     public CompletableFuture<StreamsGroupDescribeResponse> handle(
             RequestContext context, StreamsGroupDescribeRequest request) {
-        Repeats.check(request.groupIds());
         return PartitionCalls.gatherInSlices(
-                        context.loop(), request.groupIds(), id -> describe(context.permissions(), id, request))
+                        context.loop(), Repeats.limit(request.groupIds()), id -> describe(context.permissions(), id, request))
                 .thenApply(groups -> new StreamsGroupDescribeResponse(0, groups));
     }
 

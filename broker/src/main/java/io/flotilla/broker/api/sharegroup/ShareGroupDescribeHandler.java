@@ -40,8 +40,7 @@ public final class ShareGroupDescribeHandler implements Handler<ShareGroupDescri
     @Override
     public CompletableFuture<ShareGroupDescribeResponse> handle(
             RequestContext context, ShareGroupDescribeRequest request) {
-        Repeats.check(request.groupIds());
-        return PartitionCalls.gatherInSlices(context.loop(), request.groupIds(), id -> describe(id)
+        return PartitionCalls.gatherInSlices(context.loop(), Repeats.limit(request.groupIds()), id -> describe(id)
                         .thenApply(group ->
                                 authorized(group, context.permissions(), request.includeAuthorizedOperations()))
                         .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(id, error, message))))

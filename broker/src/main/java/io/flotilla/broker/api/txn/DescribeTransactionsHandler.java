@@ -39,10 +39,9 @@ public final class DescribeTransactionsHandler
     @Override
     public CompletableFuture<DescribeTransactionsResponse> handle(
             RequestContext context, DescribeTransactionsRequest request) {
-        Repeats.check(request.transactionalIds());
         return PartitionCalls.gatherInSlices(
                         context.loop(),
-                        request.transactionalIds(),
+                        Repeats.limit(request.transactionalIds()),
                         id -> coordinators.run(
                                 id,
                                 machine -> Outcome.read(describe(

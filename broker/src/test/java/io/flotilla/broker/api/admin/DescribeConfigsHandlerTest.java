@@ -173,19 +173,18 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
-    void oneRequestDescribesTenThousandResourcesBesidesDistinctTopicsAndConfiguredGroups() {
+    void oneRequestDescribesSixtyThousandGroupsBesidesDistinctTopicsAndConfiguredGroups() {
         ClusterFeaturesRecord levels =
                 FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 3)).toRecord();
         cluster.host.execute(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
         set(GROUP, "configured", "consumer.session.timeout.ms", "50000");
         List<DescribeConfigsRequest.Resource> resources = new ArrayList<>();
-        for (int i = 0; i <= 10_000; i++) {
-            resources.add(new DescribeConfigsRequest.Resource(GROUP, "g" + i, null));
+        for (int i = 0; i <= 60_000; i++) { resources.add(new DescribeConfigsRequest.Resource(GROUP, "g" + i, List.of("consumer.session.timeout.ms")));
         }
         resources.addAll(Collections.nCopies(2, new DescribeConfigsRequest.Resource(TOPIC, "t", null)));
         resources.addAll(Collections.nCopies(2, new DescribeConfigsRequest.Resource(GROUP, "configured", null)));
 
-        assertThat(errors(resources).subList(9_999, 10_005))
+        assertThat(errors(resources).subList(59_999, 60_005))
                 .containsExactly(
                         ErrorCode.NONE,
                         ErrorCode.POLICY_VIOLATION,
