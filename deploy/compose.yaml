@@ -22,6 +22,8 @@ x-broker: &broker
   stop_grace_period: 30s
 
 x-properties: &properties
+  # The brokers share one machine.
+  FLOTILLA_HEAP: 512m
   FLOTILLA_CONTROLLER_QUORUM_VOTERS: 1@broker-1:9092,2@broker-2:9092,3@broker-3:9092
   # A client gets the addresses of the listener to which it connected.
   FLOTILLA_LISTENERS: DOCKER://0.0.0.0:9092,HOST://0.0.0.0:19092

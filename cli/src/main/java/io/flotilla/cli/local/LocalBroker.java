@@ -209,7 +209,7 @@ public final class LocalBroker {
      * Starts the broker, detached: it outlives this process and its terminal.
      *
      * @param script bin/flotilla, which knows how a broker's JVM is run
-     * @param heap for the JVM, as {@code 512m}; null for the script's default
+     * @param heap for the JVM, as {@code 512m}; null for FLOTILLA_HEAP, or else 512m
      */
     Process spawn(Path script, String heap) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
@@ -217,7 +217,9 @@ public final class LocalBroker {
         builder.environment().put("FLOTILLA_NO_BUILD", "1");
         if (heap != null) {
             builder.environment().put("FLOTILLA_HEAP", heap);
-        }
+        } else if (builder.environment().getOrDefault("FLOTILLA_HEAP", "").isEmpty()) {
+// The script would size each broker as if it had the machine to itself.
+builder.environment().put("FLOTILLA_HEAP", "512m"); }
         builder.redirectInput(new File("/dev/null"))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .redirectErrorStream(true);

@@ -259,7 +259,7 @@ public final class LocalCluster {
      * Starts the brokers that do not run and waits until all are ready.
      *
      * @param script bin/flotilla
-     * @param heap of each broker, or null for the script's default
+     * @param heap of each broker, or null for the default
      * @param onReady hears of each broker as it becomes ready
      * @throws LocalClusterException when a port is taken, a broker ends, or the time is over; brokers that run stay
      */
