@@ -21,7 +21,7 @@ public enum Pool {
     SHARE_SESSIONS(HEAP, 16, 64, "New share consumers wait. Add heap."),
 
     REQUESTS(DIRECT, 64, 128, "Producers wait. Look for a slow disk or a stalled partition."),
-    PARTIAL_REQUESTS(DIRECT, 32, 240, "The broker closes the connection with the oldest partly sent request."),
+    PARTIAL_REQUESTS(DIRECT, 32, 224, "The broker closes the connection with the oldest partly sent request."),
     LARGE_REQUESTS(DIRECT, 16, 128, "The broker closes connections that send more requests with long lists."),
     LOGINS(DIRECT, 16, 64, "The broker closes the oldest connections that have not authenticated."),
     RESPONSES(DIRECT, 48, 192, "The broker throttles fetches, and closes connections that do not read."),
