@@ -1,8 +1,5 @@
 package io.flotilla.registry;
 
-import io.flotilla.broker.memory.Lease;
-import io.flotilla.broker.memory.Pool;
-import io.flotilla.broker.memory.MemoryPool;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.component.BrokerCore;
@@ -14,6 +11,9 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.http.server.HttpServer;
 import io.flotilla.broker.http.server.ServerOptions;
+import io.flotilla.broker.memory.Lease;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.registry.api.Admission;
@@ -99,8 +99,15 @@ final class RegistryComponent implements Component {
                         config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES)),
                 core.scheduler().pool("registry-answer", ANSWER_THREADS),
                 config.get(RegistryProperties.PARSER_THREADS));
-        MemoryPool memory = core.memory().pool(Pool.SCHEMAS); memory.setLimit(config.get(RegistryProperties.MAX_TOTAL_BYTES)); Lease text = memory.lease(0);
-this.following = PeriodicTask.everyAsync(timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> { text.resize(Objects.requireNonNullElse(follower.current(), RegistryState.EMPTY).textSize()); return report(failure); }));
+        MemoryPool memory = core.memory().pool(Pool.SCHEMAS);
+        memory.setLimit(config.get(RegistryProperties.MAX_TOTAL_BYTES));
+        Lease text = memory.lease(0);
+        this.following = PeriodicTask.everyAsync(
+                timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> {
+                    text.resize(Objects.requireNonNullElse(follower.current(), RegistryState.EMPTY)
+                            .textSize());
+                    return report(failure);
+                }));
         this.counts = new RequestCounts(core.metrics());
         registerGauges(core.metrics());
     }

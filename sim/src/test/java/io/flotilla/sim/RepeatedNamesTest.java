@@ -45,7 +45,9 @@ class RepeatedNamesTest {
                         nCopies(n, new DescribeShareGroupOffsetsRequest.Group("g", null))),
                 n -> new DescribeTransactionsRequest(nCopies(n, "x"), false),
                 n -> new DescribeProducersRequest(List.of(new DescribeProducersRequest.Topic("orders", nCopies(n, 0)))),
-                n -> new DescribeProducersRequest(List.of(new DescribeProducersRequest.Topic("orders", List.of(0)), new DescribeProducersRequest.Topic("orders", nCopies(n - 1, 0)))),
+                n -> new DescribeProducersRequest(List.of(
+                        new DescribeProducersRequest.Topic("orders", List.of(0)),
+                        new DescribeProducersRequest.Topic("orders", nCopies(n - 1, 0)))),
                 n -> offsetFetch(List.of(offsetsOf(nCopies(n, 0)))),
                 n -> offsetFetch(List.of(offsetsOf(List.of(0)), offsetsOf(nCopies(n - 1, 0)))),
                 n -> offsetFetch(nCopies(
@@ -59,7 +61,9 @@ class RepeatedNamesTest {
             assertThat(errors(cluster.ask(client, coordinator, request.apply(10))))
                     .as("%s", request.apply(10))
                     .doesNotContain(ErrorCode.INVALID_REQUEST);
-            ApiMessage ten = cluster.ask(client, coordinator, request.apply(10)); ApiMessage many = cluster.ask(client, coordinator, request.apply(500)); assertThat(many).isEqualTo(ten);
+            ApiMessage ten = cluster.ask(client, coordinator, request.apply(10));
+            ApiMessage many = cluster.ask(client, coordinator, request.apply(500));
+            assertThat(many).isEqualTo(ten);
         }
     }
 

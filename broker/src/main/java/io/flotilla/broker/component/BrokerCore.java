@@ -1,10 +1,10 @@
 package io.flotilla.broker.component;
 
-import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
@@ -31,7 +31,7 @@ public interface BrokerCore {
 
     Metrics metrics();
 
-MemoryPlan memory();
+    MemoryPlan memory();
 
     Clock clock();
 

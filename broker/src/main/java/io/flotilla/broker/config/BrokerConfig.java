@@ -23,7 +23,6 @@ import java.util.TreeMap;
  * Reading a property is a map lookup: keep what a hot path needs in a field.
  */
 public final class BrokerConfig {
-    
 
     private final SortedMap<String, String> texts;
     private final SortedMap<String, String> derived;
@@ -182,6 +181,4 @@ public final class BrokerConfig {
         int configured = get(BrokerProperties.NUM_NETWORK_THREADS);
         return configured > 0 ? configured : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
-
-    
 }

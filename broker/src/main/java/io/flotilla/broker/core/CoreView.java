@@ -1,11 +1,11 @@
 package io.flotilla.broker.core;
 
-import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.component.BrokerCore;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
@@ -47,7 +47,10 @@ public final class CoreView implements BrokerCore {
         return parts.metrics();
     }
 
-@Override public MemoryPlan memory() { return parts.memory(); }
+    @Override
+    public MemoryPlan memory() {
+        return parts.memory();
+    }
 
     @Override
     public Clock clock() {

@@ -1,6 +1,5 @@
 package io.flotilla.broker.features;
 
-import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.CleanerProperties;
@@ -13,6 +12,7 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Scrubber;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -53,7 +53,8 @@ public final class MaintenanceComponent implements Component {
                         config.get(CleanerProperties.THREADS),
                         config.get(CleanerProperties.BACKOFF_MS),
                         config.get(CleanerProperties.IO_BYTES_PER_SECOND),
-                        config.get(CleanerProperties.DEDUPE_BUFFER_BYTES), parts.memory().pool(Pool.CLEANER)),
+                        config.get(CleanerProperties.DEDUPE_BUFFER_BYTES),
+                        parts.memory().pool(Pool.CLEANER)),
                 metrics);
     }
 

@@ -1,10 +1,10 @@
 package io.flotilla.broker.maintenance;
 
-import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PeerCopies;
@@ -49,8 +49,11 @@ public final class Cleaner {
      * @param keyMapBytes memory for keys, of all together
      */
     public record Settings(int threads, long backoffMs, double bytesPerSecond, long keyMapBytes, MemoryPool memory) {
-/** The memory for the keys of a compaction that starts now. */
-long keyMapBytesEach() { return Math.min(keyMapBytes, memory.limitBytes()) / threads; } }
+        /** The memory for the keys of a compaction that starts now. */
+        long keyMapBytesEach() {
+            return Math.min(keyMapBytes, memory.limitBytes()) / threads;
+        }
+    }
 
     /** A partition and what there is to compact of it. */
     private record Candidate(Replica replica, LogCompaction.Backlog backlog, long tombstonesDueMs, boolean isCorrupt) {
@@ -189,7 +192,8 @@ long keyMapBytesEach() { return Math.min(keyMapBytes, memory.limitBytes()) / thr
                         blocking,
                         clock,
                         peers,
-                        settings.keyMapBytesEach(), settings.memory(),
+                        settings.keyMapBytesEach(),
+                        settings.memory(),
                         settings.bytesPerSecond() / settings.threads(),
                         metrics)
                 .run(scope)

@@ -1,9 +1,9 @@
 package io.flotilla.broker.maintenance;
 
-import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
@@ -59,7 +59,8 @@ public final class Compaction {
     private final Executor blocking;
     private final Clock clock;
     private final PeerCopies peers;
-    private final long keyMapBytes; private final MemoryPool memory;
+    private final long keyMapBytes;
+    private final MemoryPool memory;
     private final double bytesPerSecond;
     private final RateLimiter limiter;
     private final Metrics metrics;
@@ -75,7 +76,8 @@ public final class Compaction {
             Executor blocking,
             Clock clock,
             PeerCopies peers,
-            long keyMapBytes, MemoryPool memory,
+            long keyMapBytes,
+            MemoryPool memory,
             double bytesPerSecond,
             Metrics metrics) {
         this.replica = replica;
@@ -83,7 +85,8 @@ public final class Compaction {
         this.blocking = blocking;
         this.clock = clock;
         this.peers = peers;
-        this.keyMapBytes = keyMapBytes; this.memory = memory;
+        this.keyMapBytes = keyMapBytes;
+        this.memory = memory;
         this.bytesPerSecond = bytesPerSecond;
         this.limiter = new RateLimiter(() -> bytesPerSecond, 0, clock::nanoTime);
         this.metrics = metrics;
@@ -142,7 +145,8 @@ public final class Compaction {
         if (plan == null) {
             ended.complete(Outcome.NOTHING);
         } else {
-            compactor = new Compactor(replica.log().compaction().files(), plan); memory.hold(compactor.keyMapBytes(), ended);
+            compactor = new Compactor(replica.log().compaction().files(), plan);
+            memory.hold(compactor.keyMapBytes(), ended);
             step();
         }
     }

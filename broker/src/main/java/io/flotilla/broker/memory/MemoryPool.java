@@ -199,8 +199,6 @@ public final class MemoryPool {
         return refusals.get();
     }
 
-    
-
     /** The sum of all finished waits. */
     public long waitedNanos() {
         return waitedNanos.get();

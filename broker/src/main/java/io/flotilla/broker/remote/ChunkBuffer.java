@@ -1,8 +1,8 @@
 package io.flotilla.broker.remote;
 
-import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.memory.MemoryPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -59,7 +59,8 @@ final class ChunkBuffer {
     private boolean ticking;
 
     ChunkBuffer(MemoryPool memory, EventLoop loop, Clock clock) {
-        this.memory = memory; this.capacity = memory.limitBytes();
+        this.memory = memory;
+        this.capacity = memory.limitBytes();
         this.loop = loop;
         this.clock = clock;
     }

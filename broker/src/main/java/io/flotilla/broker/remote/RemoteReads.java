@@ -1,13 +1,13 @@
 package io.flotilla.broker.remote;
 
-import io.flotilla.broker.memory.Pool;
-import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
@@ -51,7 +51,9 @@ public final class RemoteReads {
         this.chunkBytes = (int) Math.min(MAX_CHUNK_BYTES, bufferBytes / MIN_CHUNKS_IN_BUFFER);
         ObjectReader reader = new ObjectReader(store);
         this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
-        MemoryPool memory = environment.memory().pool(Pool.REMOTE_READS); memory.setLimit(bufferBytes); this.buffer = new ChunkBuffer(memory, loop, environment.clock());
+        MemoryPool memory = environment.memory().pool(Pool.REMOTE_READS);
+        memory.setLimit(bufferBytes);
+        this.buffer = new ChunkBuffer(memory, loop, environment.clock());
         this.health = new StoreHealth(environment.clock());
         this.downloads = new Downloads(
                 scheduler.pool("remote-read", Connections.threadsFor(threads)),

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * feature that is not named as level 0 (KIP-584). A client that expects another broker at this address, as after pods swapped
  * addresses, gets REBOOTSTRAP_REQUIRED (KIP-1242).
  */
-final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersionsResponse> {
+public final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersionsResponse> {
     private static final short FIRST_WITH_SOFTWARE_NAME = 3;
     /** Older clients fail on a feature whose lowest level is 0 (KAFKA-17492). */
     private static final short FIRST_WITH_LEVEL_ZERO = 4;
@@ -53,7 +53,7 @@ final class ApiVersionsHandler implements Handler<ApiVersionsRequest, ApiVersion
      * What to tell, in version 0, a client that asked in a version this broker does not know: the versions of ApiVersions
      * itself, so that it can ask again (KIP-511).
      */
-    static ApiVersionsResponse unsupportedVersion() {
+    public static ApiVersionsResponse unsupportedVersion() {
         return ApiVersionsResponse.builder()
                 .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
                 .apiKeys(List.of(range(ApiKey.API_VERSIONS)))

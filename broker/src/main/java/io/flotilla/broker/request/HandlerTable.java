@@ -83,18 +83,18 @@ public final class HandlerTable {
     }
 
     /** Tells all handlers that a connection has closed. */
-    void disconnected(long connectionId) {
+    public void disconnected(long connectionId) {
         clients.remove(connectionId);
         routes.values().forEach(route -> route.disconnected(connectionId));
     }
 
     /** For what is logged of requests and who makes them. */
-    LogThrottle logThrottle() {
+    public LogThrottle logThrottle() {
         return logThrottle;
     }
 
     /** The route of the API with this number, if this broker answers it. */
-    Optional<Route> route(short apiNumber) {
+    public Optional<Route> route(short apiNumber) {
         return ApiKey.of(apiNumber).map(routes::get);
     }
 }

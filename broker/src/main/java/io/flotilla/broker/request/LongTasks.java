@@ -12,11 +12,11 @@ import java.util.concurrent.Executor;
  * ask for the whole cluster at once, a loop that answered them in a row would leave heartbeats for seconds, and the broker be taken for
  * dead. Thread-safe.
  */
-final class LongTasks {
+public final class LongTasks {
     private final Map<EventLoop, Executor> executors = new ConcurrentHashMap<>();
 
     /** Runs tasks on a loop, in order. */
-    Executor on(EventLoop loop) {
+    public Executor on(EventLoop loop) {
         return executors.computeIfAbsent(loop, OneByOne::new);
     }
 

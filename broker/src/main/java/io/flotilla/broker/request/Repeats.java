@@ -14,15 +14,22 @@ import org.jspecify.annotations.NullMarked;
 public final class Repeats {
     private static final int MAX_MENTIONS = 10;
 
-    private final Map<Object, Integer> mentions = new HashMap<>(); private final Map<String, Repeats> nested = new HashMap<>();
+    private final Map<Object, Integer> mentions = new HashMap<>();
+    private final Map<String, Repeats> nested = new HashMap<>();
 
-    public static List<String> limit(List<String> ids) { return new Repeats().limit(ids, id -> id); }
+    public static List<String> limit(List<String> ids) {
+        return new Repeats().limit(ids, id -> id);
+    }
 
     /** Returns the counts within one group or topic. */
-    public Repeats within(String name) { return nested.computeIfAbsent(name, absent -> new Repeats()); }
+    public Repeats within(String name) {
+        return nested.computeIfAbsent(name, absent -> new Repeats());
+    }
 
     /** Returns the elements to answer. It counts their keys together with those of earlier calls. */
     public <T> List<T> limit(List<T> elements, Function<T, ? extends Comparable<?>> key) {
-        return elements.stream().filter(element -> mentions.merge(key.apply(element), 1, Integer::sum) <= MAX_MENTIONS).toList();
+        return elements.stream()
+                .filter(element -> mentions.merge(key.apply(element), 1, Integer::sum) <= MAX_MENTIONS)
+                .toList();
     }
 }

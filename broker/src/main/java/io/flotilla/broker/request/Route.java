@@ -32,43 +32,43 @@ public final class Route {
         this.logThrottle = logThrottle;
     }
 
-    ApiKey api() {
+    public ApiKey api() {
         return api;
     }
 
-    ApiMetrics metrics() {
+    public ApiMetrics metrics() {
         return metrics;
     }
 
-    boolean onController() {
+    public boolean onController() {
         return handler.onController();
     }
 
     /** Whether the metadata leader must answer this request. */
-    boolean onController(ApiMessage request) {
+    public boolean onController(ApiMessage request) {
         return handler.onController() && !handler.isLocal(request);
     }
 
     /** Whether a request's frame is needed until it is answered: for the records in it, or to pass it on. */
-    boolean keepsFrame() {
+    public boolean keepsFrame() {
         return api.requestHasRecords() || onController();
     }
 
     /** Whether a client may ask it. */
-    boolean forClients() {
+    public boolean forClients() {
         return !api.isPrivate() || handler.forCommands();
     }
 
-    ApiMessage read(ByteBuf body, short version) {
+    public ApiMessage read(ByteBuf body, short version) {
         return api.readRequest(body, version);
     }
 
     /** Has the handler answer; whatever it throws comes back as a failed future. */
-    CompletableFuture<ApiMessage> handle(RequestContext context, ApiMessage request) {
+    public CompletableFuture<ApiMessage> handle(RequestContext context, ApiMessage request) {
         return gatekeeper.pass(handler, access, context, request);
     }
 
-    long heldBytes(ApiMessage request) {
+    public long heldBytes(ApiMessage request) {
         return handler.heldBytes(request);
     }
 
@@ -77,7 +77,7 @@ public final class Route {
     }
 
     /** Whether this broker cannot authorize the request yet. */
-    boolean isTooEarly(RequestContext context) {
+    public boolean isTooEarly(RequestContext context) {
         return gatekeeper.isTooEarly(access, context.principal());
     }
 
@@ -86,7 +86,7 @@ public final class Route {
     }
 
     /** The response to a request that failed: expected failures by their code, others with a trace in the log. */
-    ApiMessage answerFailure(RequestContext context, ApiMessage request, Throwable thrown) {
+    public ApiMessage answerFailure(RequestContext context, ApiMessage request, Throwable thrown) {
         metrics.failed();
         Throwable failure = cause(thrown);
         if (failure instanceof ApiException expected) {

@@ -136,8 +136,6 @@ class BrokerConfigTest {
         assertThat(config.get(BrokerProperties.DEFAULT_REPLICATION_FACTOR)).isEqualTo(3);
     }
 
-    
-
     @Test
     void brokersMayReachABrokerOnAllInterfacesByAnotherNameThanClients() {
         Map<String, String> values = new TreeMap<>(Map.of(

@@ -1,7 +1,5 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.memory.Pool;
-import io.flotilla.broker.memory.MemoryPool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.ScarceMemory;
@@ -22,6 +20,8 @@ import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Compaction;
 import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.membership.Assignments;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.Leaders;
@@ -359,13 +359,23 @@ public final class TestBroker {
 
     /** Compacts a replica as far as it can be now. */
     public CompletableFuture<Compaction.Outcome> compact(Replica replica) {
-        return new Compaction(replica, loop, disk, loop, copies, 1 << 20, MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime), Double.MAX_VALUE, new Metrics())
+        return new Compaction(
+                        replica,
+                        loop,
+                        disk,
+                        loop,
+                        copies,
+                        1 << 20,
+                        MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime),
+                        Double.MAX_VALUE,
+                        new Metrics())
                 .run(Compaction.Scope.ALL);
     }
 
     /** A cleaner with one thread; not started. */
     public Cleaner cleaner(long backoffMs, Metrics metrics) {
-        Cleaner.Settings settings = new Cleaner.Settings(1, backoffMs, Double.MAX_VALUE, 1 << 20, MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime));
+        Cleaner.Settings settings = new Cleaner.Settings(
+                1, backoffMs, Double.MAX_VALUE, 1 << 20, MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime));
         return new Cleaner(loop, disk, loop, replicas, copies, settings, metrics);
     }
 

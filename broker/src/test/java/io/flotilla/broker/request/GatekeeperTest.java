@@ -3,6 +3,8 @@ package io.flotilla.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.dispatch.Dispatcher;
+import io.flotilla.broker.dispatch.RequestLimits;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.security.Principal;

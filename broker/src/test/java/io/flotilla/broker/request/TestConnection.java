@@ -43,7 +43,7 @@ public final class TestConnection implements Connection {
     }
 
     /** The client sends a frame. */
-    void bytes(ByteBuf frame) {
+    public void bytes(ByteBuf frame) {
         waiting.add(frame);
         deliver();
     }
@@ -63,7 +63,7 @@ public final class TestConnection implements Connection {
     }
 
     /** The client sends the first bytes of a produce, and never the rest. */
-    void announceProduce(int bytes) {
+    public void announceProduce(int bytes) {
         loop.execute(() -> admission.admits(bytes, ApiKey.PRODUCE.number()));
         loop.run();
     }
@@ -74,7 +74,7 @@ public final class TestConnection implements Connection {
     }
 
     /** Like the other one, but lets the consumer look at records too. */
-    ApiMessage response(ApiKey api, int version, int correlationId, Consumer<ApiMessage> consumer) {
+    public ApiMessage response(ApiKey api, int version, int correlationId, Consumer<ApiMessage> consumer) {
         ByteBuf frame = sent.remove();
         try {
             ResponseHeader header = ResponseHeader.read(frame, api.responseHeaderVersion((short) version));
@@ -127,7 +127,7 @@ public final class TestConnection implements Connection {
     }
 
     /** The client's last requests arrive together with the connection's end, so the broker gets them even if it does not read. */
-    void leaveAfter(int version, ApiMessage... requests) {
+    public void leaveAfter(int version, ApiMessage... requests) {
         for (ApiMessage request : requests) {
             ByteBuf frame =
                     FrameEncoder.request(PooledByteBufAllocator.DEFAULT, request, (short) version, 0, "client-1");

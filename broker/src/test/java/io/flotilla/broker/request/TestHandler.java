@@ -17,14 +17,14 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
     private final boolean onController;
     private final Function<ErrorCode, R> error;
     public final List<Asked<Q, R>> asked = new ArrayList<>();
-    final List<Long> disconnected = new ArrayList<>();
+    public final List<Long> disconnected = new ArrayList<>();
     /** Thrown at whoever asks, unless it is null. */
-    Error thrown;
+    public Error thrown;
 
     /** What the partitions of every produce hold. */
-    long heldBytes;
+    public long heldBytes;
 
-    TestHandler(ApiKey api, boolean onController, Function<ErrorCode, R> error) {
+    public TestHandler(ApiKey api, boolean onController, Function<ErrorCode, R> error) {
         this.api = api;
         this.onController = onController;
         this.error = error;
@@ -38,7 +38,7 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
         asked.get(number).answer().complete(response);
     }
 
-    void fail(int number, Throwable failure) {
+    public void fail(int number, Throwable failure) {
         asked.get(number).answer().completeExceptionally(failure);
     }
 

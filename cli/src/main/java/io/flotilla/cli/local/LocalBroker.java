@@ -218,8 +218,9 @@ public final class LocalBroker {
         if (heap != null) {
             builder.environment().put("FLOTILLA_HEAP", heap);
         } else if (builder.environment().getOrDefault("FLOTILLA_HEAP", "").isEmpty()) {
-// The script would size each broker as if it had the machine to itself.
-builder.environment().put("FLOTILLA_HEAP", "512m"); }
+            // The script would size each broker as if it had the machine to itself.
+            builder.environment().put("FLOTILLA_HEAP", "512m");
+        }
         builder.redirectInput(new File("/dev/null"))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .redirectErrorStream(true);

@@ -55,19 +55,30 @@ class CommandLineTest {
         }
     }
 
-    @Test void withoutASettingTheHeapIsAQuarterOfTheMemoryWithinBounds() throws Exception {
-assertThat(heapMib("1g", "FLOTILLA_HEAP=")).isEqualTo(512);
-assertThat(heapMib("8g", "FLOTILLA_HEAP=")).isEqualTo(2048);
-assertThat(heapMib("256g", "FLOTILLA_HEAP=")).isEqualTo(8192);
-assertThat(heapMib("8g", "FLOTILLA_HEAP=1GB")).isEqualTo(1024);
-assertThat(heapMib("8g", "JAVA_TOOL_OPTIONS=-Xmx64m")).isEqualTo(512); }
+    @Test
+    void withoutASettingTheHeapIsAQuarterOfTheMemoryWithinBounds() throws Exception {
+        assertThat(heapMib("1g", "FLOTILLA_HEAP=")).isEqualTo(512);
+        assertThat(heapMib("8g", "FLOTILLA_HEAP=")).isEqualTo(2048);
+        assertThat(heapMib("256g", "FLOTILLA_HEAP=")).isEqualTo(8192);
+        assertThat(heapMib("8g", "FLOTILLA_HEAP=1GB")).isEqualTo(1024);
+        assertThat(heapMib("8g", "JAVA_TOOL_OPTIONS=-Xmx64m")).isEqualTo(512);
+    }
 
-private long heapMib(String memory, String variable) throws Exception {
-String options = "FLOTILLA_OPTS=-XX:MaxRAM=" + memory + " -XX:+PrintCommandLineFlags -version";
-String flags = run(List.of("env", variable, options, home.resolve("bin/flotilla").toString(), "start"), "").out();
-return Long.parseLong(flags.replaceAll("(?s).*-XX:MaxHeapSize=(\\d+).*", "$1")) >> 20; }
+    private long heapMib(String memory, String variable) throws Exception {
+        String options = "FLOTILLA_OPTS=-XX:MaxRAM=" + memory + " -XX:+PrintCommandLineFlags -version";
+        String flags = run(
+                        List.of(
+                                "env",
+                                variable,
+                                options,
+                                home.resolve("bin/flotilla").toString(),
+                                "start"),
+                        "")
+                .out();
+        return Long.parseLong(flags.replaceAll("(?s).*-XX:MaxHeapSize=(\\d+).*", "$1")) >> 20;
+    }
 
-@Test
+    @Test
     void aClusterIsStartedUsedBrokenMendedAndStopped() throws Exception {
         Done started = flotilla("cluster", "start", "--base-port", Integer.toString(basePort), "--heap", "256m");
         assertThat(started.exitCode()).as(started.out() + started.err()).isZero();

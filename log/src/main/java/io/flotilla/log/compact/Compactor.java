@@ -85,8 +85,10 @@ public final class Compactor implements Closeable {
         this.keys = new KeyOffsets(plan.keyMapBytes(), end - mapEnd);
     }
 
-/** The heap that the table of keys takes. */
-public long keyMapBytes() { return keys.bytes(); }
+    /** The heap that the table of keys takes. */
+    public long keyMapBytes() {
+        return keys.bytes();
+    }
 
     /**
      * Works until about so many bytes were read, or there is something to tell.

@@ -91,4 +91,7 @@ final class KeyOffsets {
         }
     }
 
-long bytes() { return (long) slotCount * ENTRY_BYTES; } }
+    long bytes() {
+        return (long) slotCount * ENTRY_BYTES;
+    }
+}

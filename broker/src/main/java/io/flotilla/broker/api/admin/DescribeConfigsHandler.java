@@ -43,8 +43,8 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
      */
     private static final int MAX_RESOURCES = 10_000;
 
-/** Without synonyms and documentation, this many groups with default settings do not count either. */
-private static final int MAX_FREE_GROUPS = 50_000;
+    /** Without synonyms and documentation, this many groups with default settings do not count either. */
+    private static final int MAX_FREE_GROUPS = 50_000;
 
     /** A broker has about as many settings as this many groups. */
     private static final int BROKER_WEIGHT = 25;
@@ -75,7 +75,8 @@ private static final int MAX_FREE_GROUPS = 50_000;
         List<DescribeConfigsResponse.Resource> results = new ArrayList<>();
         Set<String> topics = new HashSet<>();
         Set<String> groups = new HashSet<>();
-        int left = MAX_RESOURCES; int freeGroups = request.includeSynonyms() || request.includeDocumentation() ? 0 : MAX_FREE_GROUPS;
+        int left = MAX_RESOURCES;
+        int freeGroups = request.includeSynonyms() || request.includeDocumentation() ? 0 : MAX_FREE_GROUPS;
         for (Resource resource : request.resources()) {
             int weight = weight(image, resource, topics, groups, freeGroups);
             if (weight > left) {
@@ -117,11 +118,13 @@ private static final int MAX_FREE_GROUPS = 50_000;
     }
 
     /** Returns what a resource counts towards {@link #MAX_RESOURCES}, and adds it to the topics or groups seen so far. */
-    private static int weight(MetadataImage image, Resource resource, Set<String> topics, Set<String> groups, int freeGroups) {
+    private static int weight(
+            MetadataImage image, Resource resource, Set<String> topics, Set<String> groups, int freeGroups) {
         String name = resource.resourceName();
         return switch (resource.resourceType()) {
             case ConfigResource.TOPIC -> topics.add(name) ? 0 : 1;
-            case ConfigResource.GROUP -> (groups.size() < freeGroups || !image.groupConfigs(name).isEmpty()) && groups.add(name) ? 0 : 1;
+            case ConfigResource.GROUP ->
+                (groups.size() < freeGroups || !image.groupConfigs(name).isEmpty()) && groups.add(name) ? 0 : 1;
             case ConfigResource.BROKER, ConfigResource.BROKER_LOGGER -> BROKER_WEIGHT;
             default -> 1;
         };

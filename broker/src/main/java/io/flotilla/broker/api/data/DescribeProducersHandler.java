@@ -42,7 +42,8 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
         return PartitionCalls.gather(request.topics(), topic -> {
                     TopicInfo info = image.topic(topic.name());
                     String problem = TopicNames.problem(topic.name());
-                    return PartitionCalls.gather(repeats.within(topic.name()).limit(topic.partitionIndexes(), index -> index),
+                    return PartitionCalls.gather(
+                                    repeats.within(topic.name()).limit(topic.partitionIndexes(), index -> index),
                                     partition -> problem == null
                                             ? describe(info, partition)
                                             : CompletableFuture.completedFuture(

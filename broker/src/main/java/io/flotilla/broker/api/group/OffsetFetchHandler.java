@@ -86,16 +86,25 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
 
     /** Partitions count too, because an offset's metadata may have kilobytes. */
     private static List<OffsetFetchRequest.Group> limitRepeats(List<OffsetFetchRequest.Group> groups, boolean byId) {
-Repeats repeats = new Repeats();
-return repeats.limit(groups, OffsetFetchRequest.Group::groupId).stream().map(group -> limitRepeats(group, repeats.within(group.groupId()), byId)).toList(); }
+        Repeats repeats = new Repeats();
+        return repeats.limit(groups, OffsetFetchRequest.Group::groupId).stream()
+                .map(group -> limitRepeats(group, repeats.within(group.groupId()), byId))
+                .toList();
+    }
 
-private static OffsetFetchRequest.Group limitRepeats(OffsetFetchRequest.Group group, Repeats repeats, boolean byId) {
-if (group.topics() == null) { return group; }
-List<OffsetFetchRequest.GroupTopic> topics = new ArrayList<>();
-for (OffsetFetchRequest.GroupTopic topic : group.topics()) {
-Repeats ofTopic = repeats.within(byId ? topic.topicId().toString() : topic.name());
-topics.add(new OffsetFetchRequest.GroupTopic(topic.name(), topic.topicId(), ofTopic.limit(topic.partitionIndexes(), index -> index))); }
-return new OffsetFetchRequest.Group(group.groupId(), group.memberId(), group.memberEpoch(), topics); }
+    private static OffsetFetchRequest.Group limitRepeats(
+            OffsetFetchRequest.Group group, Repeats repeats, boolean byId) {
+        if (group.topics() == null) {
+            return group;
+        }
+        List<OffsetFetchRequest.GroupTopic> topics = new ArrayList<>();
+        for (OffsetFetchRequest.GroupTopic topic : group.topics()) {
+            Repeats ofTopic = repeats.within(byId ? topic.topicId().toString() : topic.name());
+            topics.add(new OffsetFetchRequest.GroupTopic(
+                    topic.name(), topic.topicId(), ofTopic.limit(topic.partitionIndexes(), index -> index)));
+        }
+        return new OffsetFetchRequest.Group(group.groupId(), group.memberId(), group.memberEpoch(), topics);
+    }
 
     private CompletableFuture<OffsetFetchResponse.Group> fetchAllowed(
             Permissions permissions,

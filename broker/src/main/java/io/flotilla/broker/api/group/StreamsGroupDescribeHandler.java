@@ -35,7 +35,9 @@ public final class StreamsGroupDescribeHandler
     public CompletableFuture<StreamsGroupDescribeResponse> handle(
             RequestContext context, StreamsGroupDescribeRequest request) {
         return PartitionCalls.gatherInSlices(
-                        context.loop(), Repeats.limit(request.groupIds()), id -> describe(context.permissions(), id, request))
+                        context.loop(),
+                        Repeats.limit(request.groupIds()),
+                        id -> describe(context.permissions(), id, request))
                 .thenApply(groups -> new StreamsGroupDescribeResponse(0, groups));
     }
 

@@ -71,7 +71,8 @@ public final class DescribeShareGroupOffsetsHandler
     @Override
     public CompletableFuture<DescribeShareGroupOffsetsResponse> handle(
             RequestContext context, DescribeShareGroupOffsetsRequest request) {
-        var asked = new Repeats().limit(request.groups(), DescribeShareGroupOffsetsRequest.Group::groupId); return PartitionCalls.gatherInSlices(context.loop(), asked, group -> groups.ifEnabled(
+        var asked = new Repeats().limit(request.groups(), DescribeShareGroupOffsetsRequest.Group::groupId);
+        return PartitionCalls.gatherInSlices(context.loop(), asked, group -> groups.ifEnabled(
                                 () -> offsets.list(group.groupId()))
                         .thenCompose(positions -> describe(context, group, positions))
                         .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(group, error, message))))

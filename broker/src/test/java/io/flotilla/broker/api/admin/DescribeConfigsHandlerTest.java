@@ -179,7 +179,8 @@ class DescribeConfigsHandlerTest {
         cluster.host.execute(machine -> new Outcome<>(List.of(RecordType.encode(levels)), levels));
         set(GROUP, "configured", "consumer.session.timeout.ms", "50000");
         List<DescribeConfigsRequest.Resource> resources = new ArrayList<>();
-        for (int i = 0; i <= 60_000; i++) { resources.add(new DescribeConfigsRequest.Resource(GROUP, "g" + i, List.of("consumer.session.timeout.ms")));
+        for (int i = 0; i <= 60_000; i++) {
+            resources.add(new DescribeConfigsRequest.Resource(GROUP, "g" + i, List.of("consumer.session.timeout.ms")));
         }
         resources.addAll(Collections.nCopies(2, new DescribeConfigsRequest.Resource(TOPIC, "t", null)));
         resources.addAll(Collections.nCopies(2, new DescribeConfigsRequest.Resource(GROUP, "configured", null)));

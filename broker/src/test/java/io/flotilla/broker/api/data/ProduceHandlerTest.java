@@ -4,13 +4,13 @@ import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.dispatch.Dispatcher;
+import io.flotilla.broker.dispatch.RequestLimits;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
-import io.flotilla.broker.request.Dispatcher;
 import io.flotilla.broker.request.HandlerTable;
-import io.flotilla.broker.request.RequestLimits;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.broker.request.TestConnection;
 import io.flotilla.broker.validation.CheckedAppends;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.memory.Lease;
 import io.flotilla.broker.memory.MemoryPool;

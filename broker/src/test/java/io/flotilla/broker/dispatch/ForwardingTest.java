@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,12 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.peer.PeerException;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.peer.TestPeers;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.HandlerTable;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.TestConnection;
+import io.flotilla.broker.request.TestHandler;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

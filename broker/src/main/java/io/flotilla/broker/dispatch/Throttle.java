@@ -1,10 +1,11 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.quota.ClientQuota;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
+import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;

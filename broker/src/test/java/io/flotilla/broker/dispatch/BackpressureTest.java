@@ -1,8 +1,10 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.request.FetchMemory;
+import io.flotilla.broker.request.TestConnection;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,8 +1,9 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.SystemRandom;
+import io.flotilla.broker.request.TestConnection;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.AddressTicketRequest;

@@ -1,9 +1,11 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.TestConnection;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;

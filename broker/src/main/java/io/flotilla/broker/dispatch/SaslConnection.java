@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

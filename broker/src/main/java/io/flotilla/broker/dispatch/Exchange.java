@@ -1,5 +1,6 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
+import io.flotilla.broker.request.Route;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -10,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /** One request that is being answered, and then its answer, waiting for the answers to earlier requests. */
 final class Exchange {
-    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.request.Exchange");
 
     private final Route route;
     private final short version;

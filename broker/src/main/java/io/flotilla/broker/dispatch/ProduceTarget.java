@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.Frames;

@@ -1,9 +1,10 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.request.FetchMemory;
 import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +9,7 @@ import io.flotilla.broker.coordinator.OneLoop;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.request.TestConnection;
 import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.broker.security.authn.Authenticators;
 import io.flotilla.broker.security.authn.LoginEvents;

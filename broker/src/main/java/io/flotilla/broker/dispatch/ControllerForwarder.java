@@ -1,10 +1,14 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.PeerException;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.Route;
+import io.flotilla.broker.request.Steps;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

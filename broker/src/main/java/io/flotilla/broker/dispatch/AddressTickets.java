@@ -1,7 +1,11 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

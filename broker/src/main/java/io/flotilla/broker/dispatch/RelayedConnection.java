@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;

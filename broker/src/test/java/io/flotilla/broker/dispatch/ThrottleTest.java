@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static io.flotilla.broker.quota.QuotaEntity.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +10,10 @@ import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.TestQuotas;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.HandlerTable;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.TestConnection;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

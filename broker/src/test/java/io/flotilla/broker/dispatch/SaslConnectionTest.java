@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static io.flotilla.wire.sasl.ScramMechanism.SCRAM_SHA_256;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -10,6 +10,7 @@ import io.flotilla.broker.coordinator.OneLoop;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.request.TestConnection;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.broker.security.authn.Authenticator;

@@ -1,10 +1,15 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.request.BrokerIdentity;
+import io.flotilla.broker.request.Gatekeeper;
+import io.flotilla.broker.request.HandlerTable;
+import io.flotilla.broker.request.TestConnection;
+import io.flotilla.broker.request.TestHandler;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,6 +8,10 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.LongTasks;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.Route;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

@@ -1,5 +1,6 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
+import io.flotilla.broker.request.Route;
 import org.jspecify.annotations.NullMarked;
 
 /**

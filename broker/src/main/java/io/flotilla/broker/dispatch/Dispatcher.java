@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
@@ -8,6 +8,9 @@ import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
+import io.flotilla.broker.request.HandlerTable;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;

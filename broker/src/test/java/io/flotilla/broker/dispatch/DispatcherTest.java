@@ -1,8 +1,12 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.LoggedLines;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.Steps;
+import io.flotilla.broker.request.TestConnection;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiVersionsRequest;
@@ -184,7 +188,7 @@ class DispatcherTest extends DispatcherFixture {
 
     @Test
     void clientsThatSendNonsenseAgainAndAgainDoNotFillTheLog() {
-        try (LoggedLines log = new LoggedLines(KafkaConnection.class)) {
+        try (LoggedLines log = new LoggedLines("io.flotilla.broker.request.KafkaConnection")) {
             for (int i = 0; i < 50; i++) {
                 connect().bytes(Unpooled.buffer().writeByte(0));
             }

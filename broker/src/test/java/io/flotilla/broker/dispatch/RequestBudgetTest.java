@@ -1,4 +1,4 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

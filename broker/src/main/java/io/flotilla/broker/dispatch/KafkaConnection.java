@@ -1,10 +1,13 @@
-package io.flotilla.broker.request;
+package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.clients.ConnectedClient;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.request.ApiVersionsHandler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ApiKey;
@@ -27,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * {@link RequestAdmission} decides when a produce is read. Another broker's requests are independent of each other and never wait. Lives on its connection's loop.
  */
 final class KafkaConnection implements ConnectionHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.request.KafkaConnection");
 
     /** A delayed response keeps its connection in memory, also after the client has left. */
     private static final int DELAYED_OVERHEAD_BYTES = 4 << 10;
