@@ -65,7 +65,7 @@
           @for(var disk : broker.disks())
             <tr>
               <td class="wrap mono">${disk.path()}</td>
-              <td data-label="State"><span class="badge ${disk.failed() ? "bad" : "ok"}">${disk.failed() ? "failed" : "working"}</span></td>
+              <td data-label="State"><span class="badge ${disk.failed() ? "bad" : disk.slow() ? "warn" : "ok"}">${disk.failed() ? "failed" : disk.slow() ? "slow" : "working"}</span></td>
               <td data-label="Capacity" class="num">${Formats.bytes(disk.totalBytes())}</td>
               <td data-label="Free" class="num">${Formats.bytes(disk.freeBytes())}</td>
               <td data-label="Used">@if(disk.totalBytes() > 0)<progress aria-label="Used disk space" max="${disk.totalBytes()}" value="${disk.totalBytes() - disk.freeBytes()}"></progress>@else–@endif</td>

@@ -5,6 +5,7 @@ request
   topics        []Topic?  # null for all
     topic       string
     partitions  []int32
+  includeLoad   bool  2+ tag 10000 ignorable   # Flotilla's own, for other brokers and `cluster health`
 
 response
   throttleTimeMs        int32
@@ -22,3 +23,7 @@ response
     totalBytes          int64        4+ = -1 ignorable
     usableBytes         int64        4+ = -1 ignorable
     isCordoned          bool         5+ ignorable
+    isSlow              bool         2+ tag 10000 ignorable   # much slower than its peers; this and what follows only with includeLoad
+    bytesPerSecond      int64        2+ tag 10001 ignorable   # the write speed that the disk has shown, or 0
+    syncNanos           int64        2+ tag 10002 ignorable
+    saturatedPercent    int32        2+ tag 10003 ignorable   # of the last second, in which writes waited for the disk

@@ -31,8 +31,9 @@ class WorkRatchetTest {
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
 
-    /** Without the balancer's surveys, which skip the replicas only in a large cluster. */
-    private final CalmCluster cluster = new CalmCluster(Map.of("leader.imbalance.check.interval.seconds", "1000"));
+    /** Without the scrub, and without the balancer's surveys, which skip the replicas only in a large cluster. */
+    private final CalmCluster cluster =
+            new CalmCluster(Map.of("leader.imbalance.check.interval.seconds", "1000", "log.scrub.interval.ms", "0"));
 
     /** A hand-over is a task from another thread, such as a sync's report. Requests come 10 ms apart, so they share nothing. */
     @ParameterizedTest(name = "{0} loops, {1} partitions")

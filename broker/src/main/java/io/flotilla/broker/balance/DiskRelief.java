@@ -10,6 +10,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.quorum.Quorum;
+import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,11 +20,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has partitions led elsewhere whose log directory here is short of space, or hangs, so that records can still be written to them.
+ * Has partitions led elsewhere whose log directory here is short of space, hangs or is slow, so that records can still be written to them.
  * Only by replicas that have room, which their brokers are asked: leadership must not go round among disks that are all full.
  * Unlike the {@link Balancer} it runs on every broker, because it must work while the metadata leader's own disk hangs. On one loop.
  */
@@ -41,13 +43,20 @@ public final class DiskRelief {
     private final RoomQuery room;
     private final PeriodicTask checks;
 
-    public DiskRelief(int nodeId, EventLoop loop, Replicas replicas, MetadataCache metadata, RoomQuery room) {
+    public DiskRelief(
+            int nodeId,
+            EventLoop loop,
+            Replicas replicas,
+            MetadataCache metadata,
+            RoomQuery room,
+            SlowDisks slowDisks) {
         this.nodeId = nodeId;
         this.loop = loop;
         this.replicas = replicas;
         this.metadata = metadata;
         this.room = room;
-        this.checks = PeriodicTask.everyAsync(loop, LOOK_MS, this::look);
+        this.checks =
+                PeriodicTask.everyAsync(loop, LOOK_MS, () -> slowDisks.poll().thenCompose(polled -> look()));
     }
 
     /** Looks now and then from now on. */
@@ -75,19 +84,25 @@ public final class DiskRelief {
         });
         List<Replica> leaders = new ArrayList<>(needy.keySet());
         Replica metadataLog = replicas.get(PartitionId.METADATA);
-        // Metadata writes need no free space, but they too wait behind a disk that hangs.
+        // Metadata writes need no free space, but they too wait behind a disk that hangs or is slow.
         if (metadataLog != null
                 && metadataLog.leaderId() == nodeId
-                && metadataLog.directory().isHanging()) {
+                && (metadataLog.directory().isHanging()
+                        || metadataLog.directory().isSlow())) {
             leaders.add(metadataLog);
             metadata.image().brokers().keySet().stream()
                     .filter(broker -> broker != nodeId)
                     .forEach(broker -> questions.computeIfAbsent(broker, id -> new ArrayList<>()));
         }
+        // A slow leader still serves, so it yields only to brokers that will keep the leadership.
+        boolean urgent = leaders.stream().map(Replica::directory).anyMatch(DiskRelief::isUnwritable);
+        questions
+                .keySet()
+                .removeIf(broker -> !urgent && metadata.image().balance().stateOf(broker) != BrokerState.ACTIVE);
         Map<Integer, Set<String>> roomy = new TreeMap<>();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         questions.forEach((broker, topics) ->
-                answers.add(room.ask(broker, topics).thenAcceptAsync(names -> roomy.put(broker, names), loop)));
+                answers.add(room.ask(broker, topics, urgent).thenAcceptAsync(names -> roomy.put(broker, names), loop)));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenRunAsync(() -> leaders.forEach(replica -> relieve(replica, roomy)), loop);
     }
@@ -102,6 +117,7 @@ public final class DiskRelief {
             TopicInfo topic = metadata.image().topic(replica.id().topicId());
             if (topic != null
                     && found.size() < MOST_PARTITIONS
+                    && hasOtherReplicas(topic, replica.id().partition())
                     && replica.leaderId() == nodeId
                     && needsRelief(replica.directory())) {
                 found.put(replica, topic);
@@ -110,7 +126,16 @@ public final class DiskRelief {
         return found;
     }
 
+    private static boolean hasOtherReplicas(TopicInfo topic, int partition) {
+        return partition < topic.assignments().size()
+                && topic.assignments().get(partition).replicas().size() > 1;
+    }
+
     private static boolean needsRelief(LogDirectory directory) {
+        return isUnwritable(directory) || directory.isSlow();
+    }
+
+    private static boolean isUnwritable(LogDirectory directory) {
         return directory.isShortOfSpace() || directory.isHanging();
     }
 
@@ -127,19 +152,31 @@ public final class DiskRelief {
     }
 
     /**
-     * Has one of these brokers lead, if the replica does and its disk is short of space; or hangs, and the others can do without it:
+     * Has one of these brokers lead, if the replica does and its disk is slow or short of space; or hangs, and the others can do without it:
      * else it would be needed for the election too. On the replica's loop.
      *
      * @param brokers the others whose disks work and have room
      */
     public static void handOver(Replica replica, Set<Integer> brokers) {
-        LogDirectory directory = replica.directory();
-        String problem = directory.isShortOfSpace()
-                ? "is short of space"
-                : directory.isHanging() && isDispensable(replica, brokers) ? "hangs" : null;
+        String problem = problem(replica, brokers);
         if (problem != null && replica.group().handOver(brokers::contains)) {
-            LOG.info("{}: {} {}; another broker is to lead", replica.name(), directory.path(), problem);
+            LOG.info(
+                    "{}: {} {}; another broker is to lead",
+                    replica.name(),
+                    replica.directory().path(),
+                    problem);
         }
+    }
+
+    private static @Nullable String problem(Replica replica, Set<Integer> brokers) {
+        LogDirectory directory = replica.directory();
+        if (directory.isShortOfSpace()) {
+            return "is short of space";
+        }
+        if (directory.isHanging()) {
+            return isDispensable(replica, brokers) ? "hangs" : null;
+        }
+        return directory.isSlow() ? "is slow" : null;
     }
 
     /**

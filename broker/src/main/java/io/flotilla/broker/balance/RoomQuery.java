@@ -6,10 +6,12 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.DescribeLogDirsResponse.LogDir;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Tells where there is room for the records of a leader: enough is free, and some more, as it is not to be short again at once.
@@ -34,31 +36,39 @@ public final class RoomQuery {
     /**
      * Asks another broker about its replicas of these partitions.
      *
+     * @param slowToo whether a slow disk will do
      * @return never fails; the names ({@code topic-N}) of those that have room, none if the broker does not answer
      */
-    CompletableFuture<Set<String>> ask(int broker, List<DescribeLogDirsRequest.Topic> partitions) {
-        DescribeLogDirsRequest question = new DescribeLogDirsRequest(partitions);
+    CompletableFuture<Set<String>> ask(int broker, List<DescribeLogDirsRequest.Topic> partitions, boolean slowToo) {
+        return describe(broker, partitions).thenApply(dirs -> withRoom(dirs, slowToo));
+    }
+
+    /** Returns another broker's working directories; none if it does not answer. */
+    CompletableFuture<List<LogDir>> describe(int broker, List<DescribeLogDirsRequest.Topic> partitions) {
+        DescribeLogDirsRequest question = new DescribeLogDirsRequest(partitions, true);
         return peers.<DescribeLogDirsResponse>call(broker, ApiKey.DESCRIBE_LOG_DIRS, VERSION, question, TIMEOUT_MS)
-                .thenApply(this::withRoom)
-                .exceptionally(failure -> Set.of());
+                .thenApply(response -> response.results().stream()
+                        .filter(dir -> dir.errorCode() == 0)
+                        .toList())
+                .exceptionally(failure -> List.of());
     }
 
     /** Whether there is room in a directory of this broker. */
-    boolean isIn(LogDirectory directory) {
-        return directory.lastFreeSpace() > enough && !directory.isHanging();
+    boolean isIn(LogDirectory directory, boolean slowToo) {
+        return directory.lastFreeSpace() > enough && !directory.isHanging() && (slowToo || !directory.isSlow());
     }
 
-    private Set<String> withRoom(DescribeLogDirsResponse response) {
+    private Set<String> withRoom(List<LogDir> dirs, boolean slowToo) {
+        Predicate<LogDir> fit = dir -> dir.usableBytes() > enough && (slowToo || !dir.isSlow());
         Set<String> names = new HashSet<>();
-        for (DescribeLogDirsResponse.LogDir dir : response.results()) {
-            if (dir.errorCode() == 0 && dir.usableBytes() > enough) {
+        for (LogDir dir : dirs) {
+            if (fit.test(dir)) {
                 dir.topics().forEach(topic -> topic.partitions().stream()
                         .filter(partition -> !partition.isFutureKey())
                         .forEach(partition -> names.add(topic.name() + "-" + partition.partitionIndex())));
             }
         }
-        if (response.results().stream().anyMatch(dir -> dir.errorCode() == 0)
-                && response.results().stream().allMatch(dir -> dir.errorCode() != 0 || dir.usableBytes() > enough)) {
+        if (!dirs.isEmpty() && dirs.stream().allMatch(fit)) {
             names.add(METADATA);
         }
         return names;

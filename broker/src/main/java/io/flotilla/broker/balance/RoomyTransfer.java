@@ -7,12 +7,13 @@ import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Moves leadership only to replicas that have room for records: one that has none would give it away again at once
+ * Moves leadership only to replicas that have room for records and no slow disk: any other would give it away again at once
  * ({@link DiskRelief}). Thread-safe.
  */
 public final class RoomyTransfer implements LeaderTransfer {
@@ -34,22 +35,27 @@ public final class RoomyTransfer implements LeaderTransfer {
 
     @Override
     public CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to) {
-        return hasRoom(partition, to)
+        // A slow disk must not block maintenance or a decommission.
+        boolean slowToo = metadata.image().balance().stateOf(from) != BrokerState.ACTIVE;
+        return hasRoom(partition, to, slowToo)
                 .thenCompose(has -> has
                         ? transfer.transfer(partition, from, to)
                         : CompletableFuture.completedFuture(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE));
     }
 
-    private CompletableFuture<Boolean> hasRoom(PartitionId partition, int broker) {
+    private CompletableFuture<Boolean> hasRoom(PartitionId partition, int broker, boolean slowToo) {
         if (broker == nodeId) {
             Replica replica = replicas.get(partition);
-            return CompletableFuture.completedFuture(replica != null && room.isIn(replica.directory()));
+            return CompletableFuture.completedFuture(replica != null && room.isIn(replica.directory(), slowToo));
         }
         TopicInfo topic = metadata.image().topic(partition.topicId());
         if (topic == null) {
             return CompletableFuture.completedFuture(false);
         }
-        return room.ask(broker, List.of(new DescribeLogDirsRequest.Topic(topic.name(), List.of(partition.partition()))))
+        return room.ask(
+                        broker,
+                        List.of(new DescribeLogDirsRequest.Topic(topic.name(), List.of(partition.partition()))),
+                        slowToo)
                 .thenApply(names -> names.contains(topic.name() + "-" + partition.partition()));
     }
 }

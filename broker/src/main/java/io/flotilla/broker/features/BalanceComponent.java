@@ -13,6 +13,7 @@ import io.flotilla.broker.balance.DiskRelief;
 import io.flotilla.broker.balance.Observer;
 import io.flotilla.broker.balance.RoomQuery;
 import io.flotilla.broker.balance.RoomyTransfer;
+import io.flotilla.broker.balance.SlowDisks;
 import io.flotilla.broker.balance.TransferQueue;
 import io.flotilla.broker.balance.UsageSurvey;
 import io.flotilla.broker.component.Component;
@@ -30,7 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Moves replicas and leaders: for balance, maintenance and decommissions, on request, and away from full or hanging disks. */
+/** Moves replicas and leaders: for balance, maintenance and decommissions, on request, and away from full, slow or hanging disks. */
 @NullMarked
 public final class BalanceComponent implements Component {
     private final BrokerParts parts;
@@ -57,7 +58,8 @@ public final class BalanceComponent implements Component {
                         .counter("flotilla_balancer_leader_transfers", "Leaderships that the balancer transferred"));
         this.balancer = new Balancer(loop, observer, controller, parts::metadataReplica, transfers, parts.metrics());
         this.queries = new BalanceQueries(loop, observer, controller, parts.assignments()::refreshed);
-        this.diskRelief = new DiskRelief(nodeId, parts.metadataLoop(), parts.replicas(), parts.metadata(), freeSpace);
+        SlowDisks slowDisks = new SlowDisks(nodeId, loop, parts.directories(), parts.view(), freeSpace);
+        this.diskRelief = new DiskRelief(nodeId, loop, parts.replicas(), parts.metadata(), freeSpace, slowDisks);
     }
 
     private static Observer observer(BrokerParts parts) {

@@ -85,7 +85,9 @@ final class BrokerLogDirs implements LogDirs {
                 text(directory.path()),
                 totalBytes(directory),
                 directory.isHanging() ? 0 : bytesOrUnknown(directory::freeSpace),
-                sizes)));
+                sizes,
+                directory.load(),
+                directory.isSlow())));
         directories
                 .broken()
                 .forEach(path -> described.add(new LogDir(
@@ -93,7 +95,9 @@ final class BrokerLogDirs implements LogDirs {
                         text(path),
                         LogDir.UNKNOWN_BYTES,
                         LogDir.UNKNOWN_BYTES,
-                        List.of())));
+                        List.of(),
+                        null,
+                        false)));
         return described;
     }
 

@@ -12,9 +12,12 @@ import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.flush.DiskLoad;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** Log directories: their free space and health, and moves of replicas between them. */
@@ -52,6 +55,25 @@ public final class LogDirComponent implements Component {
         metrics.gauge("flotilla_log_directories_hanging", "Log directories in which no write has completed for 10 s")
                 .follow(() ->
                         directories.working().filter(LogDirectory::isHanging).count());
+        metrics.gauge(
+                        "flotilla_log_directories_slow",
+                        "Log directories that are much slower than the other brokers' disks")
+                .follow(() -> directories.working().filter(LogDirectory::isSlow).count());
+        report(
+                "flotilla_log_disk_busy_ratio",
+                "Share of the last second spent writing and syncing",
+                DiskLoad::busyShare);
+        report(
+                "flotilla_log_disk_saturated_ratio",
+                "Share of the last second with more to write than fits a flush round",
+                DiskLoad::saturatedShare);
+    }
+
+    private void report(String name, String help, Function<DiskLoad, Double> value) {
+        parts.metrics().directoryGauge(name, help, () -> directories
+                .working()
+                .collect(Collectors.toMap(
+                        directory -> directory.path().toString(), directory -> value.apply(directory.load()))));
     }
 
     @Override

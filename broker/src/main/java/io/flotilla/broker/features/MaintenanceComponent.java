@@ -15,11 +15,15 @@ import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /** Background work on stored logs: retention, compaction and scrubbing. */
 @NullMarked
 public final class MaintenanceComponent implements Component {
+    /** Applies unless the operator has set the scrub's rate. */
+    private static final long MAX_SCRUB_PASS_SECONDS = TimeUnit.DAYS.toSeconds(7);
+
     private final BrokerConfig config;
     private final PeriodicTask retention;
     private final Scrubber scrubber;
@@ -39,10 +43,13 @@ public final class MaintenanceComponent implements Component {
                 environment.clock(),
                 replicas,
                 parts.copies(),
-                config.get(StorageProperties.SCRUB_INTERVAL_MS),
-                config.get(StorageProperties.SCRUB_BYTES_PER_SECOND),
-                metrics.scrubbedBytes,
-                metrics.replicaDifferences);
+                new Scrubber.Settings(
+                        config.get(StorageProperties.SCRUB_INTERVAL_MS),
+                        config.get(StorageProperties.SCRUB_BYTES_PER_SECOND),
+                        config.explicit(StorageProperties.SCRUB_BYTES_PER_SECOND) == null
+                                ? MAX_SCRUB_PASS_SECONDS
+                                : Long.MAX_VALUE),
+                metrics);
         this.cleaner = new Cleaner(
                 loop,
                 environment.scheduler().blocking(),
@@ -70,8 +77,7 @@ public final class MaintenanceComponent implements Component {
     @Override
     public CompletableFuture<Void> stop() {
         retention.stop();
-        scrubber.stop();
         cleaner.stop();
-        return CompletableFuture.completedFuture(null);
+        return scrubber.stop();
     }
 }

@@ -147,12 +147,18 @@ final class ReplicaMove {
                                 giveUp(broken.toString());
                             } else if (bytes > 0) {
                                 looks = 0;
-                                after(limiter.record(bytes), this::copyOn);
+                                after(pauseMs(bytes), this::copyOn);
                             } else {
                                 weighWhatIsLeft();
                             }
                         },
                         loop);
+    }
+
+    private long pauseMs(int bytes) {
+        long forDisks = Math.max(
+                replica.directory().background().record(bytes), to.background().record(bytes));
+        return Math.max(limiter.record(bytes), forDisks);
     }
 
     private int copy(List<SettledParts.Part> settled) {

@@ -192,7 +192,7 @@ public final class Compaction {
         metrics.cleanerWrittenBytes.add(compactor.bytesWritten() - written);
         read = compactor.bytesRead();
         written = compactor.bytesWritten();
-        return limiter.record(bytes);
+        return Math.max(limiter.record(bytes), replica.directory().background().record(bytes));
     }
 
     private void pause(long ms, Runnable then) {

@@ -123,12 +123,19 @@ public final class RangeChecksums {
 
     private void finish() {
         // Compaction may have swapped a segment since the first read.
-        done.complete(answer.alteredIndex(log.alteredIndex())
+        RangeChecksumResponse response = answer.alteredIndex(log.alteredIndex())
                 .lastIndex(next - 1)
                 .endOffset(log.offsetAfter(next - 1))
                 .bytes(bytes)
                 .checksum(crc32.getValue() << Integer.SIZE | crc32c.getValue())
-                .build());
+                .build();
+        // The asker reads one range at a time, so a late answer paces it to the busiest disk.
+        long pauseMs = bytes == 0 ? 0 : replica.directory().background().record(bytes);
+        if (pauseMs == 0) {
+            done.complete(response);
+        } else {
+            replica.loop().schedule(() -> done.complete(response), pauseMs);
+        }
     }
 
     private void fail(ErrorCode error, String message) {

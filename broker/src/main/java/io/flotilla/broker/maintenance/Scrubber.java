@@ -7,14 +7,19 @@ import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metrics.Counter;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.upkeep.Slices;
+import io.flotilla.log.model.GroupId;
 import io.flotilla.log.rate.RateLimiter;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * Reads what lies on disks before a user does. Of each partition led here, range by range, all replicas compute the checksum
  * of the committed entries: whoever reads damage repairs it, and replicas that differ although each is sound in itself are
  * reported, for no disk does that. One range is under way at a time, and pauses keep the rate. A partition is read as far as it was
- * committed when its turn came, for it may grow faster than it is read. On one loop.
+ * committed when its turn came, for it may grow faster than it is read. Partitions take turns in the order of their ids, so a saved
+ * position lets a pass continue after a restart. On one loop.
  */
 public final class Scrubber {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
@@ -39,11 +45,21 @@ public final class Scrubber {
     /** Pauses are so many times as long where processors are busy: clients come first, but a pass must come to an end. */
     private static final int SLOWER_WHEN_BUSY = 4;
 
+    /** How often a pass waits {@link #RETRY_MS} for the replica to open at which it resumes. */
+    private static final int MAX_RESUME_RETRIES = 30;
+
+    /**
+     * @param intervalMs time between two passes; 0 for none
+     * @param maxPassSeconds the rate rises so that a pass takes about this long at most
+     */
+    public record Settings(long intervalMs, long bytesPerSecond, long maxPassSeconds) {}
+
     private final EventLoop loop;
     private final Scheduler scheduler;
     private final Replicas replicas;
     private final PeerCopies peers;
-    private final long intervalMs;
+    private final Settings settings;
+    private final ScrubProgress progress;
     private final RateLimiter limiter;
     private final PeriodicTask passes;
     private final Counter scrubbedBytes;
@@ -56,59 +72,98 @@ public final class Scrubber {
     /** The index up to which the partition is read whose turn it is. */
     private long endIndex;
 
-    /**
-     * @param scheduler where checksums are computed, and how busy that is
-     * @param intervalMs time between two passes; 0 for none
-     * @param scrubbedBytes counts what was read of the replicas here
-     * @param differences counts ranges that differ between sound replicas
-     */
+    /** The rate that finishes the current pass in time. */
+    private long minBytesPerSecond;
+
+    private volatile boolean stopped;
+
+    /** @param scheduler where checksums are computed, and how busy that is */
     public Scrubber(
             EventLoop loop,
             Scheduler scheduler,
             Clock clock,
             Replicas replicas,
             PeerCopies peers,
-            long intervalMs,
-            long bytesPerSecond,
-            Counter scrubbedBytes,
-            Counter differences) {
+            Settings settings,
+            Metrics metrics) {
         this.loop = loop;
         this.scheduler = scheduler;
         this.replicas = replicas;
         this.peers = peers;
-        this.intervalMs = intervalMs;
-        this.limiter = new RateLimiter(() -> bytesPerSecond, 0, clock::nanoTime);
-        this.passes = PeriodicTask.everyAsync(loop, intervalMs, this::pass);
-        this.scrubbedBytes = scrubbedBytes;
-        this.differences = differences;
+        this.settings = settings;
+        this.progress = new ScrubProgress(replicas.directories(), clock, metrics);
+        this.limiter = new RateLimiter(this::bytesPerSecond, 0, clock::nanoTime);
+        this.passes = PeriodicTask.everyAsync(loop, settings.intervalMs(), this::pass);
+        this.scrubbedBytes = metrics.scrubbedBytes;
+        this.differences = metrics.replicaDifferences;
     }
 
     /** Begins, after a while. */
     public void start() {
-        if (intervalMs > 0) {
-            passes.start(Math.min(intervalMs, MOST_FIRST_DELAY_MS));
+        if (settings.intervalMs() > 0) {
+            long delayMs = Math.min(settings.intervalMs(), MOST_FIRST_DELAY_MS);
+            loop.execute(() -> progress.load().thenRun(() -> passes.start(delayMs)));
         }
     }
 
-    /** Starts no further pass. */
-    public void stop() {
+    /** Reads no further range. Completes when the position is saved. */
+    public CompletableFuture<Void> stop() {
+        stopped = true;
         passes.stop();
+        return CompletableFuture.supplyAsync(progress::save, loop).thenCompose(saved -> saved);
     }
 
     private CompletableFuture<Void> pass() {
         pass = new CompletableFuture<>();
-        left.addAll(replicas.all());
-        next();
-        return pass;
+        return Slices.<Replica, Long>collect(
+                        replicas.all(),
+                        Replica::loop,
+                        replica -> replica.isLeading() ? replica.log().sizeInBytes() : 0)
+                .thenComposeAsync(
+                        sizes -> {
+                            minBytesPerSecond =
+                                    sizes.stream().mapToLong(size -> size).sum() / settings.maxPassSeconds();
+                            resume(MAX_RESUME_RETRIES);
+                            return pass;
+                        },
+                        loop);
+    }
+
+    private void resume(int retries) {
+        GroupId group = progress.position().group();
+        PartitionId at = group == null ? null : new PartitionId(group.topicId(), group.partition());
+        Replica interrupted = at == null ? null : replicas.get(at);
+        if (at != null && interrupted == null && retries > 0 && isStored(group)) {
+            loop.schedule(() -> resume(retries - 1), RETRY_MS);
+            return;
+        }
+        replicas.all().stream()
+                .filter(replica -> at == null || replica.id().compareTo(at) > 0)
+                .sorted(Comparator.comparing(Replica::id))
+                .forEach(left::add);
+        if (interrupted == null) {
+            next();
+        } else {
+            endIndex = Long.MAX_VALUE;
+            goOn(interrupted, progress.position().index());
+        }
+    }
+
+    private boolean isStored(GroupId group) {
+        return replicas.directories().logs().stream()
+                .anyMatch(log -> log.group().equals(group));
     }
 
     private void next() {
+        if (stopped) {
+            return;
+        }
         Replica replica = left.poll();
         while (replica != null && !replica.isLeading()) {
             replica = left.poll();
         }
         if (replica == null) {
-            pass.complete(null);
+            progress.finishPass().thenRunAsync(() -> pass.complete(null), loop);
         } else {
             endIndex = Long.MAX_VALUE;
             scrub(replica, 0);
@@ -116,6 +171,7 @@ public final class Scrubber {
     }
 
     private void scrub(Replica replica, long firstIndex) {
+        progress.reached(replica.log().id().group(), firstIndex);
         RangeChecksumRequest range = request(replica, firstIndex, -1);
         List<Integer> members = new ArrayList<>();
         CompletableFuture.supplyAsync(
@@ -141,6 +197,11 @@ public final class Scrubber {
     private void compare(Replica replica, List<Integer> members, RangeChecksumResponse here, Throwable failure) {
         if (failure == null && here.errorCode() == ErrorCode.REPLICA_NOT_AVAILABLE.code()) {
             loop.schedule(() -> goOn(replica, here.firstIndex()), RETRY_MS);
+            return;
+        }
+        if (failure == null && here.firstIndex() < here.startIndex()) {
+            // Retention has overtaken the scrub.
+            goOn(replica, here.startIndex());
             return;
         }
         boolean damaged = failure != null || here.errorCode() != ErrorCode.NONE.code();
@@ -181,12 +242,17 @@ public final class Scrubber {
     }
 
     private long pauseMs(long bytes) {
-        int times = scheduler.processors() == Processors.FREE ? 1 : SLOWER_WHEN_BUSY;
-        return Math.max(1, limiter.record(times * bytes));
+        return Math.max(1, limiter.record(bytes));
     }
 
+    private double bytesPerSecond() {
+        double times = scheduler.processors() == Processors.FREE ? 1 : SLOWER_WHEN_BUSY;
+        return Math.max(settings.bytesPerSecond() / times, (double) minBytesPerSecond);
+    }
+
+    /** Finishes a partition even as its follower, because the next leader does not know how far this broker has come. */
     private void goOn(Replica replica, long index) {
-        if (index <= endIndex && replica.isLeading()) {
+        if (!stopped && index <= endIndex && replica.isServing()) {
             scrub(replica, index);
         } else {
             next();

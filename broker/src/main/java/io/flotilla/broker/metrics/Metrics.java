@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * The metrics of a broker; {@code docs/reference/metrics.md} explains each name. The fields are those of the core; a component registers
@@ -30,6 +31,7 @@ public final class Metrics {
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<Map<String, Double>>> directoryGauges = new ConcurrentHashMap<>();
     private final Map<String, Gauge> gauges = new ConcurrentHashMap<>();
     private final PrometheusTextFormatWriter writer =
             PrometheusTextFormatWriter.builder().build();
@@ -227,6 +229,21 @@ public final class Metrics {
     /** The gauge of this name; the first call registers it. */
     public Gauge gauge(String name, String help) {
         return gauges.computeIfAbsent(name, absent -> newGauge(name, help));
+    }
+
+    /** Reports a value for each log directory. The source is called from the endpoint's thread, and replaces an earlier one. */
+    public void directoryGauge(String name, String help, Supplier<Map<String, Double>> source) {
+        if (directoryGauges.put(name, source) == null) {
+            GaugeWithCallback.builder()
+                    .name(name)
+                    .help(help)
+                    .labelNames("directory")
+                    .callback(samples -> directoryGauges
+                            .getOrDefault(name, source)
+                            .get()
+                            .forEach((directory, value) -> samples.call(value, directory)))
+                    .register(registry);
+        }
     }
 
     private Counter newCounter(String name, String help) {

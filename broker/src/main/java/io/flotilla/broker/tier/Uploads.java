@@ -27,6 +27,11 @@ final class Uploads implements Job {
     /** When this leader first saw the oldest record that it has not uploaded. */
     private long waitingSinceMs = NOT_WAITING;
 
+    /** The bytes that waited when the last upload began. */
+    private long lastBacklog;
+
+    private long pausedUntilMs = Long.MIN_VALUE;
+
     Uploads(Leadership leader, TierServices services) {
         this.leader = leader;
         this.replica = leader.replica();
@@ -73,14 +78,23 @@ final class Uploads implements Job {
     public boolean isDue() {
         TierSettings settings = services.settings();
         return hasWork()
+                && !yieldsToProducers()
                 && (lagMs() >= settings.uploadIntervalMs()
                         || log.completesSegment()
                         || log.uploadableBytes() >= settings.objectBytes());
     }
 
+    /** A busy disk slows down only the reduction of a backlog. If uploads fell behind the producers, the disk would fill. */
+    private boolean yieldsToProducers() {
+        return services.elapsedMs() < pausedUntilMs && log.uploadableBytes() < lastBacklog;
+    }
+
     @Override
     public CompletableFuture<?> run() {
         long plannedMs = services.elapsedMs();
+        long backlog = log.uploadableBytes();
+        pausedUntilMs = plannedMs + replica.directory().background().record(Math.max(0, lastBacklog - backlog));
+        lastBacklog = backlog;
         long stableOffset = Math.min(replica.lastStableOffset(), log.ceiling());
         PlannedUpload upload = log.nextUpload(
                 leader.origin(),

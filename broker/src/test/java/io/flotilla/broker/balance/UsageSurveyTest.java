@@ -45,8 +45,8 @@ class UsageSurveyTest {
         List<Partition> partitions = IntStream.range(0, request.topics() == null ? 5_000 : 0)
                 .mapToObj(index -> new Partition(index, 1, 0, false))
                 .toList();
-        LogDir directory =
-                new LogDir((short) 0, "/data", List.of(new Topic("t", partitions)), DISK_BYTES, freeBytes, false);
+        LogDir directory = new LogDir(
+                (short) 0, "/data", List.of(new Topic("t", partitions)), DISK_BYTES, freeBytes, false, false, 0, 0, 0);
         return CompletableFuture.completedFuture(new DescribeLogDirsResponse(0, (short) 0, List.of(directory)));
     }
 

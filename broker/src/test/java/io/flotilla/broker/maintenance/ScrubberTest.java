@@ -3,6 +3,7 @@ package io.flotilla.broker.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.Processors;
+import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.RecoveryFixture;
 import io.flotilla.broker.replica.Replica;
@@ -22,6 +23,9 @@ class ScrubberTest extends RecoveryFixture {
     /** So many seconds does a pass take, at the rate of a segment in each. */
     private static final int SEGMENTS = 8;
 
+    private static final Scrubber.Settings SETTINGS = new Scrubber.Settings(INTERVAL_MS, SEGMENT_BYTES, Long.MAX_VALUE);
+
+    private final Metrics metrics = new Metrics();
     private MemoryFileSystem files;
     private byte[] sound;
 
@@ -30,7 +34,7 @@ class ScrubberTest extends RecoveryFixture {
         fillSegments(SEGMENTS);
         cluster.awaitEqualReplicas();
         int leader = cluster.awaitLeader();
-        cluster.broker(leader).scrubber(INTERVAL_MS, SEGMENT_BYTES, processors).start();
+        cluster.broker(leader).scrubber(SETTINGS, processors, metrics).start();
         cluster.loop.advance(INTERVAL_MS + 500);
         files = cluster.broker(leader % 3 + 1).files;
         sound = SmallFiles.read(files, OLDEST);
@@ -64,12 +68,48 @@ class ScrubberTest extends RecoveryFixture {
         sound = SmallFiles.read(files, oldest);
         files.flip(oldest, SEGMENT_BYTES / 4, 1);
 
-        cluster.broker(leader)
-                .scrubber(INTERVAL_MS, SEGMENT_BYTES, Processors.FREE)
-                .start();
+        cluster.broker(leader).scrubber(SETTINGS, Processors.FREE, metrics).start();
         cluster.loop.advance(INTERVAL_MS + 3_000);
 
         assertThat(SmallFiles.read(files, oldest)).isEqualTo(sound);
+    }
+
+    @Test
+    void aPassContinuesAfterARestart() {
+        for (int i = 0; i < 900; i++) {
+            cluster.produce(cluster.awaitLeader(), Batches.of("x".repeat(12_000)));
+        }
+        Scrubber.Settings settings = new Scrubber.Settings(INTERVAL_MS, 1_000_000, Long.MAX_VALUE);
+        scrubFor(settings, 7_000);
+        assertThat(passes()).isZero();
+        scrubFor(settings, 9_000);
+        assertThat(passes()).isOne();
+    }
+
+    @Test
+    void theRateRisesToFinishAPassInTime() {
+        fillSegments(SEGMENTS);
+        scrubFor(new Scrubber.Settings(INTERVAL_MS, 1, 3), 4_000);
+        assertThat(passes()).isOne();
+    }
+
+    @Test
+    void aCorruptPositionStartsANewPass() throws IOException {
+        fillSegments(SEGMENTS);
+        SmallFiles.replace(cluster.broker(cluster.awaitLeader()).files, LOG.resolveSibling(".scrub"), "1 x y z");
+        scrubFor(SETTINGS, (SEGMENTS + 3) * 1_000L);
+        assertThat(passes()).isOne();
+    }
+
+    private void scrubFor(Scrubber.Settings settings, long millis) {
+        Scrubber scrubber = cluster.broker(cluster.awaitLeader()).scrubber(settings, Processors.FREE, metrics);
+        scrubber.start();
+        cluster.loop.advance(INTERVAL_MS + millis);
+        cluster.await(scrubber.stop()::isDone);
+    }
+
+    private long passes() {
+        return metrics.counter("flotilla_log_scrub_passes", "unused").value();
     }
 
     @ParameterizedTest

@@ -380,18 +380,8 @@ public final class TestBroker {
     }
 
     /** A scrub of what this broker leads; not begun. */
-    public Scrubber scrubber(long intervalMs, long bytesPerSecond, Processors processors) {
-        Metrics metrics = new Metrics();
-        return new Scrubber(
-                loop,
-                new OneLoop(loop, disk, processors),
-                loop,
-                replicas,
-                copies,
-                intervalMs,
-                bytesPerSecond,
-                metrics.scrubbedBytes,
-                metrics.replicaDifferences);
+    public Scrubber scrubber(Scrubber.Settings settings, Processors processors, Metrics metrics) {
+        return new Scrubber(loop, new OneLoop(loop, disk, processors), loop, replicas, copies, settings, metrics);
     }
 
     /** Ends the process in good order. */

@@ -112,8 +112,8 @@ public final class ClusterInspector {
                     "describing the replicas of broker " + id,
                     null,
                     Operation.DESCRIBE.onCluster());
-            DescribeLogDirsResponse dirs =
-                    client.probe(id, address, new DescribeLogDirsRequest(List.of()), DescribeLogDirsResponse.class);
+            DescribeLogDirsResponse dirs = client.probe(
+                    id, address, new DescribeLogDirsRequest(List.of(), true), DescribeLogDirsResponse.class);
             client.check(
                     dirs.errorCode(),
                     "describing the log directories of broker " + id,
@@ -123,6 +123,7 @@ public final class ClusterInspector {
                     .map(dir -> new Disk(
                             dir.logDir(),
                             dir.errorCode() != ErrorCode.NONE.code(),
+                            dir.isSlow(),
                             dir.totalBytes(),
                             dir.usableBytes()))
                     .toList();

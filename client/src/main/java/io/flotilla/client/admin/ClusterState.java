@@ -48,7 +48,7 @@ public record ClusterState(
             @Nullable String storeProblem) {}
 
     /** A log directory. The sizes are those of its file system, in bytes, and -1 if unknown. */
-    public record Disk(String path, boolean failed, long totalBytes, long freeBytes) {}
+    public record Disk(String path, boolean failed, boolean slow, long totalBytes, long freeBytes) {}
 
     /**
      * A Raft group. The lists hold broker ids.

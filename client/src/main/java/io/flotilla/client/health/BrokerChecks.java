@@ -63,8 +63,19 @@ final class BrokerChecks {
                 .flatMap(broker -> broker.disks().stream().flatMap(disk -> disk(broker, disk)));
     }
 
+    static Stream<Finding> slowDisks(ClusterState cluster) {
+        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
+                .filter(Disk::slow)
+                .map(disk -> new Finding(
+                        Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
+    }
+
+    private static String name(Broker broker, Disk disk) {
+        return "Log directory %s of broker %d".formatted(disk.path(), broker.id());
+    }
+
     private static Stream<Finding> disk(Broker broker, Disk disk) {
-        String name = "Log directory %s of broker %d".formatted(disk.path(), broker.id());
+        String name = name(broker, disk);
         if (disk.failed()) {
             return Stream.of(new Finding(Kind.DISK_FAILED, name + " has failed"));
         }

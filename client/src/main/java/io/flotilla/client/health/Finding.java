@@ -34,6 +34,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
+        DISK_SLOW(
+                Severity.WARNING, "Other brokers lead until it keeps up. Check the volume's limits and burst credits."),
         STORE_UNREACHABLE(
                 Severity.WARNING,
                 "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/operate/tiered-storage.md."),

@@ -16,6 +16,7 @@ public record Health(List<Finding> findings) {
     private static final List<Function<ClusterState, Stream<Finding>>> CHECKS = List.of(
             BrokerChecks::down,
             BrokerChecks::disks,
+            BrokerChecks::slowDisks,
             BrokerChecks::stoppedReplicas,
             BrokerChecks::objectStore,
             BrokerChecks::plannedWork,

@@ -42,7 +42,7 @@ final class TopicInspector {
             return;
         }
         DescribeLogDirsRequest request = new DescribeLogDirsRequest(
-                TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new));
+                TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new), false);
         for (MetadataResponse.Broker broker :
                 client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
             try {

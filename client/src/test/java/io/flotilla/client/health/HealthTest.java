@@ -102,13 +102,19 @@ class HealthTest {
     }
 
     @Test
+    void aSlowDiskHidesNoOtherFinding() {
+        disks.add(new Disk("/slow", false, true, 100, 9));
+        assertThat(kinds()).containsExactly(Kind.DISK_FILLING, Kind.DISK_SLOW);
+    }
+
+    @Test
     void disksAreFullWhenTheBrokerSaysSo() {
         disks.addAll(List.of(
-                new Disk("/fine", false, 100, 10),
-                new Disk("/unknown", false, -1, -1),
-                new Disk("/filling", false, 100, 9),
-                new Disk("/full", false, 100, 50),
-                new Disk("/failed", true, -1, -1)));
+                new Disk("/fine", false, false, 100, 10),
+                new Disk("/unknown", false, false, -1, -1),
+                new Disk("/filling", false, false, 100, 9),
+                new Disk("/full", false, false, 100, 50),
+                new Disk("/failed", true, false, -1, -1)));
         reports.add(open().problem(ReplicaCodes.shortOfSpace("/full")).build());
 
         assertThat(Health.of(cluster()).findings())

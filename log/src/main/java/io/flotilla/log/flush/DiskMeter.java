@@ -34,6 +34,7 @@ final class DiskMeter {
     private final AtomicInteger syncs = new AtomicInteger();
 
     private volatile long budget = FIRST_BUDGET;
+    private volatile long peakBytesPerSecond;
     private volatile long syncNanos;
     private volatile double busyShare;
     private volatile double saturatedShare;
@@ -101,6 +102,10 @@ final class DiskMeter {
     }
 
     private void learn(long tookNanos) {
+        long reached = (long) (syncedBytes.get() * 1e9 / Math.max(1, tookNanos));
+        if (reached > peakBytesPerSecond) {
+            peakBytesPerSecond = reached;
+        }
         boolean probed = isProbing();
         boolean small = syncedBytes.get() <= SMALL_ROUND_BYTES && syncs.get() <= SMALL_ROUND_SYNCS;
         if (small && syncs.get() > 0) {
@@ -165,7 +170,8 @@ final class DiskMeter {
 
     DiskLoad load() {
         long bytesPerSecond = Math.max(1, budget * TimeUnit.SECONDS.toNanos(1) / roundNanos());
-        return new DiskLoad(bytesPerSecond, syncNanos, busyShare, saturatedShare);
+        return new DiskLoad(
+                bytesPerSecond, Math.min(bytesPerSecond, peakBytesPerSecond), syncNanos, busyShare, saturatedShare);
     }
 
     private static long clamp(long value, long min, long max) {

@@ -9,6 +9,7 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
@@ -42,7 +43,7 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
 
     @Override
     public CompletableFuture<DescribeLogDirsResponse> handle(RequestContext context, DescribeLogDirsRequest request) {
-        return dirs.describe(wanted(request)).thenApply(this::answer);
+        return dirs.describe(wanted(request)).thenApply(found -> answer(found, request.includeLoad()));
     }
 
     @Override
@@ -56,16 +57,23 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
         return DescribeLogDirsResponse.builder().errorCode(error.code()).build();
     }
 
-    private DescribeLogDirsResponse answer(List<LogDir> found) {
+    private DescribeLogDirsResponse answer(List<LogDir> found, boolean includeLoad) {
         List<DescribeLogDirsResponse.LogDir> results = new ArrayList<>();
         for (LogDir dir : found) {
-            results.add(DescribeLogDirsResponse.LogDir.builder()
+            var result = DescribeLogDirsResponse.LogDir.builder()
                     .errorCode(dir.error().code())
                     .logDir(dir.path())
                     .totalBytes(dir.totalBytes())
                     .usableBytes(dir.usableBytes())
-                    .topics(topics(dir))
-                    .build());
+                    .topics(topics(dir));
+            DiskLoad load = dir.load();
+            if (includeLoad && load != null) {
+                result.isSlow(dir.slow())
+                        .bytesPerSecond(load.provenBytesPerSecond())
+                        .syncNanos(load.syncNanos())
+                        .saturatedPercent((int) (100 * load.saturatedShare()));
+            }
+            results.add(result.build());
         }
         return DescribeLogDirsResponse.builder().results(results).build();
     }

@@ -1,10 +1,12 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What this broker's log directories hold. Thread-safe. */
 public interface LogDirs {
@@ -22,8 +24,17 @@ public interface LogDirs {
      * @param path absolute
      * @param totalBytes size of its file system, or {@link #UNKNOWN_BYTES}
      * @param usableBytes free there, or {@link #UNKNOWN_BYTES}
+     * @param load null if it does not work
+     * @param slow whether it is much slower than the other brokers' disks
      */
-    record LogDir(ErrorCode error, String path, long totalBytes, long usableBytes, List<ReplicaSize> replicas) {
+    record LogDir(
+            ErrorCode error,
+            String path,
+            long totalBytes,
+            long usableBytes,
+            List<ReplicaSize> replicas,
+            @Nullable DiskLoad load,
+            boolean slow) {
         /** What the protocol has for a space that is not known. */
         public static final long UNKNOWN_BYTES = -1;
     }

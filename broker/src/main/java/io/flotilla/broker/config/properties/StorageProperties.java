@@ -16,7 +16,8 @@ public final class StorageProperties {
             .byDefault("8388608")
             .doc(
                     "Most bytes that are read for this in a second, of the partitions this broker leads; their followers read the"
-                            + " same. A quarter of it while the machine's processors are busy.");
+                            + " same. A quarter of it while the machine's processors are busy."
+                            + " Unless you set it, the rate rises so that a pass takes about a week at most.");
 
     public static final Property<Long> RECHECK_INTERVAL_MS = Property.longInteger("log.recheck.interval.ms")
             .range(0, Long.MAX_VALUE)

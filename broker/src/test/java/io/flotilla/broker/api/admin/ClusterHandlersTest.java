@@ -118,7 +118,8 @@ class ClusterHandlersTest {
                 new ReplicaSize(new PartitionId(new UUID(9, 9), 0), 1, 0, false),
                 new ReplicaSize(new PartitionId(topic.id(), 0), 50, 0, false),
                 new ReplicaSize(new PartitionId(topic.id(), 2), 60, 7, true));
-        private final LogDir fenced = new LogDir(ErrorCode.KAFKA_STORAGE_ERROR, "/data/b", -1, -1, List.of());
+        private final LogDir fenced =
+                new LogDir(ErrorCode.KAFKA_STORAGE_ERROR, "/data/b", -1, -1, List.of(), null, false);
         private final DescribeLogDirsHandler handler = new DescribeLogDirsHandler(
                 asked -> CompletableFuture.completedFuture(List.of(healthy(asked), fenced)), cluster.metadata);
 
@@ -126,7 +127,7 @@ class ClusterHandlersTest {
             List<ReplicaSize> described = replicas.stream()
                     .filter(replica -> asked == null || asked.contains(replica.partition()))
                     .toList();
-            return new LogDir(ErrorCode.NONE, "/data/a", 1000, 400, described);
+            return new LogDir(ErrorCode.NONE, "/data/a", 1000, 400, described, null, false);
         }
 
         @Test
@@ -162,7 +163,7 @@ class ClusterHandlersTest {
         }
 
         private DescribeLogDirsResponse ask(int version, List<DescribeLogDirsRequest.Topic> topics) {
-            return cluster.ask(handler, version, new DescribeLogDirsRequest(topics));
+            return cluster.ask(handler, version, new DescribeLogDirsRequest(topics, false));
         }
     }
 }

@@ -55,7 +55,7 @@ public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {
 
     private static Map<TopicPartition, Long> addSizes(Source source, int broker, Map<TopicPartition, Long> sizes) {
         DescribeLogDirsResponse response =
-                source.client().call(broker, new DescribeLogDirsRequest(null), DescribeLogDirsResponse.class);
+                source.client().call(broker, new DescribeLogDirsRequest(null, false), DescribeLogDirsResponse.class);
         ClientException.check(response.errorCode(), "describing log directories", null);
         List<DescribeLogDirsResponse.LogDir> directories = response.results();
         if (directories.isEmpty()) {
