@@ -200,7 +200,7 @@ final class LogReads {
         if (place != null && place.segment() == segment.baseOffset()) {
             return place.position();
         }
-        return segment.index() == null ? FileRange.UNKNOWN : segment.index().positionBefore(offset);
+        return segment.positionBefore(offset);
     }
 
     /** Whether what was read in the background may be delivered. */
@@ -265,7 +265,7 @@ final class LogReads {
             for (int i = 0; i < segments.size(); i++) {
                 Segment segment = segments.get(i);
                 if (segment.maxTimestamp() >= timestamp && segment.baseOffset() < limitOffset) {
-                    addRange(ranges, i, startOfTime(segment.index(), timestamp));
+                    addRange(ranges, i, startOfTime(segment.index(), timestamp, limitOffset));
                 }
             }
             TimeSearch.Scope scope = scope(ranges, limitOffset, true);
@@ -273,8 +273,8 @@ final class LogReads {
         });
     }
 
-    private static long startOfTime(SegmentIndex index, long timestamp) {
-        return index == null ? FileRange.UNKNOWN : index.positionBefore(index.offsetBeforeTime(timestamp));
+    private static long startOfTime(SegmentIndex index, long timestamp, long limitOffset) {
+        return index == null ? FileRange.UNKNOWN : index.positionBeforeTime(timestamp, limitOffset);
     }
 
     CompletableFuture<RecordPosition> findMaxTimestamp(long limitOffset) {
@@ -297,7 +297,7 @@ final class LogReads {
             List<FileRange> known = new ArrayList<>();
             long knownMax = best < 0 ? 0 : segments.get(best).maxTimestamp();
             if (best >= 0) {
-                addRange(known, best, startOfTime(segments.get(best).index(), knownMax));
+                addRange(known, best, startOfTime(segments.get(best).index(), knownMax, limitOffset));
             }
             TimeSearch.Scope knownScope = scope(known, limitOffset, false);
             TimeSearch.Scope restScope = scope(rest, limitOffset, true);
@@ -307,8 +307,7 @@ final class LogReads {
 
     /** Where in a segment the largest timestamp below an offset may be: not before its last time entry there. */
     private long startBelow(SegmentIndex index, long limitOffset) {
-        int slot = index == null || index.baseOffset() < log.logStartOffset() ? -1 : index.timeSlotBelow(limitOffset);
-        return slot < 0 ? 0 : index.positionBefore(index.timeOffsetAt(slot));
+        return index == null || index.baseOffset() < log.logStartOffset() ? 0 : index.positionBeforeTime(Long.MAX_VALUE, limitOffset);
     }
 
     /** A look through files, in the background. */
@@ -376,7 +375,7 @@ final class LogReads {
     private FileRange range(int number, long start) {
         Segment segment = log.state().segments().get(number);
         long end = fileEnd(number);
-        boolean closed = number + 1 < log.state().segments().size() && end == segment.size();
+        boolean closed = segment.index() == null && end == segment.size();
         return new FileRange(store.files().directory(), segment.baseOffset(), start, end, closed);
     }
 

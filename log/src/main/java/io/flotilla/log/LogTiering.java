@@ -104,10 +104,8 @@ public final class LogTiering {
         long bytes = 0;
         for (int i = segmentOf(from); end < limit && bytes < maxBytes; i++) {
             Segment segment = segments.get(i);
-            long start = segment.index() == null
-                    ? FileRange.UNKNOWN
-                    : segment.index().positionBefore(end);
-            boolean closed = i + 1 < segments.size() && log.reads().fileEnd(i) == segment.size();
+            long start = segment.positionBefore(end);
+            boolean closed = segment.index() == null && log.reads().fileEnd(i) == segment.size();
             ranges.add(new FileRange(
                     store.files().directory(),
                     segment.baseOffset(),
@@ -190,15 +188,16 @@ public final class LogTiering {
         return bytes;
     }
 
-    /** About where an offset is in a segment. Only recent segments have their index in memory. */
+    /** About where an offset is in a segment. Only the newest index entries are in memory. */
     private long positionOf(int number, long offset) {
         Segment segment = log.state().segments().get(number);
         long offsets = log.state().endOffsetOf(number) - segment.baseOffset();
         if (offset - segment.baseOffset() >= offsets) {
             return segment.size();
         }
-        return segment.index() != null
-                ? segment.index().positionBefore(offset)
+        long position = segment.positionBefore(offset);
+        return position != FileRange.UNKNOWN
+                ? position
                 : (long) ((double) segment.size() * (offset - segment.baseOffset()) / offsets);
     }
 }

@@ -40,6 +40,7 @@ public final class PartitionLog extends LogView {
     private LogConfig config;
     private final Tail tail;
     private final LogAppends appends = new LogAppends(this);
+    private final IndexSpills spills = new IndexSpills(this);
     private final DelayedRemovals removals;
     private final PendingSnapshots snapshots;
     private final LogPurges purges;
@@ -207,7 +208,7 @@ public final class PartitionLog extends LogView {
         disk().truncated(index - 1);
         writer.steps()
                 .truncate(
-                        removed, state().active().baseOffset(), state().active().size());
+                        removed, state().active());
         writer.steps().reportDone(disk().generation(), lastIndex(), lastTerm());
         snapshots.truncatedFrom(index, state());
         writer.kick();
@@ -262,6 +263,7 @@ public final class PartitionLog extends LogView {
         }
         removals.tick(nowMs);
         aborts.tick();
+        spills.tick();
         purges.save();
         reads().tick(nowMs);
         state().active().begunBy(nowMs);
@@ -483,6 +485,7 @@ public final class PartitionLog extends LogView {
         long wanted = store.isCacheFull() ? 0 : config.cacheBytes();
         tail.trim(disk().durableIndex(), state().committedIndex(), wanted);
         state().dropIndexes(disk().syncedIndex());
+        spills.poll();
         long mark = Math.min(state().committedIndex(), disk().syncedIndex());
         if (mark != commitMark.get()) {
             commitMark.set(mark);

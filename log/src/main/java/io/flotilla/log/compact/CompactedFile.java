@@ -146,7 +146,6 @@ final class CompactedFile implements Closeable {
     /** Makes the file durable. */
     CompactedSegment finish(Path path, List<Long> replaced) throws IOException {
         file.sync();
-        index.addTime();
         SegmentState state = new SegmentState(
                 first.baseOffset(),
                 first.baseIndex(),
@@ -154,7 +153,7 @@ final class CompactedFile implements Closeable {
                 hasRecords ? index.maxTimestamp() : LONG_AGO,
                 index.maxTimestampOffset());
         return new CompactedSegment(
-                path, replaced, state, IndexFiles.encodeOffsets(index), IndexFiles.encodeTimes(index, written));
+                path, replaced, state, IndexFiles.seal(index, written));
     }
 
     @Override

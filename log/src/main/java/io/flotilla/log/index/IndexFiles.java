@@ -1,5 +1,6 @@
 package io.flotilla.log.index;
 
+import java.util.function.Predicate;
 import io.flotilla.log.fs.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,9 +14,9 @@ import java.util.zip.CRC32C;
  * .timeindex   for each entry: timestamp int64, last offset of the batch that reached it minus the base offset int32
  * </pre>
  *
- * <p>The time index ends with an entry that is none: its offset is 0, where Kafka's tools stop, and its timestamp a CRC-32C
- * of all entries of both files and of the length of the segment they were made from. Files that fail the check are made
- * anew from the segment.
+ * <p>A roll or a clean stop seals the files: the time index then ends with an entry whose offset is 0, where Kafka's tools stop, and whose
+ * timestamp is a CRC-32C of all entries of both files and of the segment's length. Until then they grow by spills, and no checksum covers
+ * them.
  */
 public final class IndexFiles {
     /** Bytes of an entry of the offset index. */
@@ -23,53 +24,133 @@ public final class IndexFiles {
     /** Bytes of an entry of the time index. */
     public static final int TIME_ENTRY = 12;
 
+    private static final int ENTRIES_PER_READ = 16 << 10;
+
     private IndexFiles() {}
 
-    /** Content of the {@code .index} file. */
-    public static ByteBuffer encodeOffsets(SegmentIndex index) {
-        ByteBuffer out = ByteBuffer.allocate(index.size() * OFFSET_ENTRY);
-        for (int i = 0; i < index.size(); i++) {
-            out.putInt(index.relativeOffset(i)).putInt(index.position(i));
+    /** The write that completes the files of a segment of this many bytes. It adds the largest timestamp to the index first. */
+    public static IndexWrite seal(SegmentIndex index, long segmentSize) {
+        index.addTime();
+        IndexWrite write = encode(index, index.size(), index.timesSize());
+        if (index.timesSize() > 0) {
+            long crc = crc(index, write, segmentSize);
+            int end = write.times().limit();
+            write.times().limit(end + TIME_ENTRY).putLong(end, crc);
         }
-        return out.flip();
+        return write;
     }
 
-    /** Content of the {@code .timeindex} file for a segment of this many bytes. */
-    public static ByteBuffer encodeTimes(SegmentIndex index, long segmentSize) {
-        int count = index.timesSize();
-        ByteBuffer out = ByteBuffer.allocate(count == 0 ? 0 : (count + 1) * TIME_ENTRY);
-        for (int i = 0; i < count; i++) {
-            out.putLong(index.timeAt(i)).putInt(index.timeRelativeOffset(i));
+    /** Encodes the oldest entries on the heap. The times have capacity for a seal. */
+    static IndexWrite encode(SegmentIndex index, int offsetCount, int timeCount) {
+        ByteBuffer offsets = ByteBuffer.allocate(offsetCount * OFFSET_ENTRY);
+        for (int i = 0; i < offsetCount; i++) {
+            offsets.putInt(index.relativeOffset(i)).putInt(index.positionAt(i));
         }
-        if (count > 0) {
-            long crc = crc(encodeOffsets(index), out.duplicate().flip(), segmentSize);
-            out.putLong(crc).putInt(0);
+        ByteBuffer times = ByteBuffer.allocate((timeCount + 1) * TIME_ENTRY);
+        for (int i = 0; i < timeCount; i++) {
+            times.putLong(index.timeAt(i)).putInt(index.timeRelativeOffset(i));
         }
-        return out.flip();
+        return new IndexWrite(
+                index.baseOffset(), index.spilledOffsets().bytes(), offsets.flip(), index.spilledTimes().bytes(), times.flip());
+    }
+
+    private static long crc(SegmentIndex index, IndexWrite unspilled, long segmentSize) {
+        return Integer.toUnsignedLong(index.spilledOffsets()
+                .plus(unspilled.offsets())
+                .plus(index.spilledTimes())
+                .plus(unspilled.times())
+                .plus(ByteBuffer.allocate(Long.BYTES).putLong(0, segmentSize))
+                .crc());
     }
 
     /**
-     * Reads both files back.
+     * Reads sealed files back. Of a long index only the last entry comes to the heap.
      *
      * @return null if they are not whole, or were not made from a segment of this many bytes
      */
     public static SegmentIndex load(FileHandle offsetFile, FileHandle timeFile, long baseOffset, long segmentSize)
             throws IOException {
-        ByteBuffer offsets = readAll(offsetFile, OFFSET_ENTRY, segmentSize);
-        ByteBuffer times = readAll(timeFile, TIME_ENTRY, segmentSize);
-        if (offsets == null || times == null || times.remaining() < 2 * TIME_ENTRY) {
+        return load(offsetFile, timeFile, baseOffset, segmentSize, SegmentIndex.SPILL_ENTRIES);
+    }
+
+    /** Like {@link #load(FileHandle, FileHandle, long, long)}, but an index of up to {@code maxEntries} comes to the heap whole. */
+    public static SegmentIndex load(
+            FileHandle offsetFile, FileHandle timeFile, long baseOffset, long segmentSize, int maxEntries) throws IOException {
+        long offsetBytes = offsetFile.size();
+        long timeBytes = timeFile.size() - TIME_ENTRY;
+        if (offsetBytes % OFFSET_ENTRY != 0 || Math.max(offsetBytes, timeBytes) > segmentSize || !isSealed(timeFile)) {
             return null;
         }
-        times.limit(times.limit() - TIME_ENTRY);
-        long stated = times.duplicate().clear().getLong(times.limit());
-        int end = times.duplicate().clear().getInt(times.limit() + Long.BYTES);
-        if (end != 0 || stated != crc(offsets.duplicate(), times.duplicate(), segmentSize)) {
+        SegmentIndex index = loadPrefix(offsetFile, offsetBytes, timeFile, timeBytes, baseOffset, maxEntries);
+        long crc = crc(index, encode(index, index.size(), index.timesSize()), segmentSize);
+        return read(timeFile, timeBytes, TIME_ENTRY).getLong() == crc ? index : null;
+    }
+
+    private static boolean isSealed(FileHandle timeFile) throws IOException {
+        long size = timeFile.size();
+        return size >= 2 * TIME_ENTRY
+                && size % TIME_ENTRY == 0
+                && read(timeFile, size - Integer.BYTES, Integer.BYTES).getInt() == 0;
+    }
+
+    /**
+     * Reads what spills left before a crash: the entries below an offset, as far as they rise. The caller checks the last ones against
+     * the segment, and indexes the batches after the last offset entry.
+     *
+     * @param maxTimestamp the segment's largest below that offset
+     * @return null if the files are sealed, since those may hold entries that were never committed
+     */
+    public static SegmentIndex loadUnsealed(
+            FileHandle offsetFile, FileHandle timeFile, long baseOffset, long endOffset, long maxTimestamp) throws IOException {
+        if (isSealed(timeFile)) {
             return null;
         }
-        SegmentIndex index = new SegmentIndex(baseOffset);
+        long limit = endOffset - baseOffset;
+        long timeBytes = risingBytes(timeFile, TIME_ENTRY, Long.MAX_VALUE, limit);
+        if (timeBytes > 0) {
+            // Batches after the last time entry may have raised the largest timestamp, so the caller must see them.
+            ByteBuffer last = read(timeFile, timeBytes - TIME_ENTRY, TIME_ENTRY);
+            limit = last.getLong() == maxTimestamp ? limit : last.getInt();
+        } else if (maxTimestamp >= 0) {
+            limit = 0;
+        }
+        long offsetBytes = risingBytes(offsetFile, OFFSET_ENTRY, limit, Long.MAX_VALUE);
+        return loadPrefix(offsetFile, offsetBytes, timeFile, timeBytes, baseOffset, SegmentIndex.SPILL_ENTRIES);
+    }
+
+    /** The length of the first entries whose two fields both rise, and stay below their limits. */
+    private static long risingBytes(FileHandle file, int entryBytes, long keyLimit, long valueLimit) throws IOException {
+        long end = file.size() / entryBytes * entryBytes;
+        ByteBuffer piece = ByteBuffer.allocate(0);
+        long lastKey = -1;
+        long lastValue = -1;
+        for (long position = 0; position < end; position += entryBytes) {
+            if (!piece.hasRemaining()) {
+                piece = read(file, position, Math.min(end - position, (long) ENTRIES_PER_READ * entryBytes));
+            }
+            long key = entryBytes == TIME_ENTRY ? piece.getLong() : piece.getInt();
+            long value = piece.getInt();
+            if (key <= lastKey || value <= lastValue || key >= keyLimit || value >= valueLimit) {
+                return position;
+            }
+            lastKey = key;
+            lastValue = value;
+        }
+        return end;
+    }
+
+    private static SegmentIndex loadPrefix(
+            FileHandle offsetFile, long offsetBytes, FileHandle timeFile, long timeBytes, long baseOffset, int maxEntries)
+            throws IOException {
+        long offsetsFrom = offsetBytes / OFFSET_ENTRY > maxEntries ? offsetBytes - OFFSET_ENTRY : 0;
+        long timesFrom = timeBytes / TIME_ENTRY > maxEntries ? timeBytes - TIME_ENTRY : 0;
+        SegmentIndex index =
+                new SegmentIndex(baseOffset, FilePrefix.read(offsetFile, offsetsFrom), FilePrefix.read(timeFile, timesFrom));
+        ByteBuffer offsets = read(offsetFile, offsetsFrom, offsetBytes - offsetsFrom);
         while (offsets.hasRemaining()) {
             index.addOffset(offsets.getInt(), offsets.getInt());
         }
+        ByteBuffer times = read(timeFile, timesFrom, timeBytes - timesFrom);
         while (times.hasRemaining()) {
             index.restoreTime(times.getLong(), times.getInt());
         }
@@ -83,18 +164,32 @@ public final class IndexFiles {
      *     before the offset, or -1 if there is none. A damaged file can give any answer: check what stands at the position
      */
     public static long floor(FileHandle offsetFile, long baseOffset, long offset) throws IOException {
-        ByteBuffer entry = ByteBuffer.allocate(OFFSET_ENTRY);
+        ByteBuffer found = last(
+                offsetFile, OFFSET_ENTRY, offsetFile.size(), entry -> baseOffset + Integer.toUnsignedLong(entry.getInt(0)) < offset);
+        return found == null ? -1 : found.getLong();
+    }
+
+    /** A timestamp that no earlier record reached, and the last offset of the batch that did. */
+    public record TimeEntry(long timestamp, long offset) {}
+
+    /** The last entry of a {@code .timeindex} file up to a timestamp and below an offset, or null. Check it against the segment. */
+    public static TimeEntry floorOfTime(FileHandle timeFile, long baseOffset, long timestamp, long limitOffset) throws IOException {
+        long end = timeFile.size() - (isSealed(timeFile) ? TIME_ENTRY : 0);
+        ByteBuffer found = last(
+                timeFile, TIME_ENTRY, end, entry -> entry.getLong(0) <= timestamp && baseOffset + entry.getInt(Long.BYTES) < limitOffset);
+        return found == null ? null : new TimeEntry(found.getLong(), baseOffset + found.getInt());
+    }
+
+    /** Finds the last entry that passes a test, which all before it pass too; or null. */
+    private static ByteBuffer last(FileHandle file, int entryBytes, long end, Predicate<ByteBuffer> test) throws IOException {
         long low = 0;
-        long high = offsetFile.size() / OFFSET_ENTRY;
-        long found = -1;
+        long high = end / entryBytes;
+        ByteBuffer found = null;
         while (low < high) {
             long middle = (low + high) >>> 1;
-            if (offsetFile.read(entry.clear(), middle * OFFSET_ENTRY) < OFFSET_ENTRY) {
-                return -1;
-            }
-            long value = entry.getLong(0);
-            if (baseOffset + (value >>> Integer.SIZE) < offset) {
-                found = value;
+            ByteBuffer entry = ByteBuffer.allocate(entryBytes);
+            if (file.read(entry, middle * entryBytes) == entryBytes && test.test(entry)) {
+                found = entry.flip();
                 low = middle + 1;
             } else {
                 high = middle;
@@ -103,22 +198,10 @@ public final class IndexFiles {
         return found;
     }
 
-    /** The whole file, or null if it cannot be an index of a segment of this many bytes. */
-    private static ByteBuffer readAll(FileHandle file, int entryBytes, long segmentSize) throws IOException {
-        long size = file.size();
-        if (size % entryBytes != 0 || size > segmentSize) {
-            return null;
-        }
-        ByteBuffer content = ByteBuffer.allocate((int) size);
-        file.read(content, 0);
-        return content.flip();
-    }
-
-    private static long crc(ByteBuffer offsets, ByteBuffer times, long segmentSize) {
-        CRC32C crc = new CRC32C();
-        crc.update(offsets);
-        crc.update(times);
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(segmentSize).flip());
-        return crc.getValue();
+    /** Bytes past the file's end read as zeros. */
+    private static ByteBuffer read(FileHandle file, long position, long bytes) throws IOException {
+        ByteBuffer content = ByteBuffer.allocate((int) bytes);
+        file.read(content, position);
+        return content.clear();
     }
 }

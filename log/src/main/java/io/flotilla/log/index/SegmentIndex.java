@@ -4,11 +4,19 @@ import io.flotilla.wire.record.RecordBatch;
 import java.util.Arrays;
 
 /**
- * The sparse indexes of one segment, in memory: of offsets, and of times. About every {@code interval} bytes the next batch
- * of records is noted, never the segment's first. Kept for segments that still change; see {@link IndexFiles} for the
- * others. Not thread-safe.
+ * The sparse indexes of a segment that still changes: of offsets, and of times. About every {@code interval} bytes the next batch of
+ * records gets an entry, never the segment's first. The newest entries are on the heap, and slots count those. The owner spills older
+ * ones to the {@link IndexFiles}. Not thread-safe.
  */
 public final class SegmentIndex {
+    /** The answer of a lookup whose entry was spilled. */
+    public static final int IN_FILES = -1;
+
+    /** A spill is due once this many offset entries are committed. With their time entries they take 5 KiB. */
+    static final int SPILL_ENTRIES = 256;
+
+    private static final int SPARE_SLOTS = 8;
+
     private final long baseOffset;
 
     /** Offset index: relative last offset of a batch, and the batch's position in the file. */
@@ -26,7 +34,17 @@ public final class SegmentIndex {
     private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
     private long maxTimestampOffset;
 
+    // The spilled entries. They are committed, and so is the entry after them: no truncation empties the heap's part.
+    private FilePrefix spilledOffsets;
+    private FilePrefix spilledTimes;
+
     public SegmentIndex(long baseOffset) {
+        this(baseOffset, FilePrefix.EMPTY, FilePrefix.EMPTY);
+    }
+
+    SegmentIndex(long baseOffset, FilePrefix spilledOffsets, FilePrefix spilledTimes) {
+        this.spilledOffsets = spilledOffsets;
+        this.spilledTimes = spilledTimes;
         this.baseOffset = baseOffset;
         this.maxTimestampOffset = baseOffset;
     }
@@ -64,8 +82,8 @@ public final class SegmentIndex {
             return;
         }
         if (timesSize == times.length) {
-            times = Arrays.copyOf(times, timesSize * 2);
-            timeOffsets = Arrays.copyOf(timeOffsets, timesSize * 2);
+            times = Arrays.copyOf(times, grown(timesSize));
+            timeOffsets = Arrays.copyOf(timeOffsets, grown(timesSize));
         }
         times[timesSize] = maxTimestamp;
         timeOffsets[timesSize++] = (int) (maxTimestampOffset - baseOffset);
@@ -83,27 +101,89 @@ public final class SegmentIndex {
         maxTimestampOffset = maxTimestampOffsetBefore;
     }
 
-    /** Position of the nearest known batch that ends before an offset; at worst the segment's start. */
+    /** Position of the nearest known batch that ends before an offset, at worst the segment's start; or {@link #IN_FILES}. */
     public int positionBefore(long offset) {
-        int at = Arrays.binarySearch(offsets, 0, size, (int) Math.min(offset - baseOffset, Integer.MAX_VALUE));
-        int slot = at >= 0 ? at - 1 : -at - 2;
-        return slot < 0 ? 0 : positions[slot];
-    }
-
-    /** An offset before which no record is as late as a timestamp, except in the same batch. */
-    public long offsetBeforeTime(long timestamp) {
-        int at = Arrays.binarySearch(times, 0, timesSize, timestamp);
-        int slot = at >= 0 ? at : -at - 2;
-        return slot < 0 ? baseOffset : baseOffset + timeOffsets[slot];
-    }
-
-    /** Slot of the last time entry whose batch lies wholly below an offset, or -1. */
-    public int timeSlotBelow(long offset) {
-        int slot = timesSize - 1;
-        while (slot >= 0 && baseOffset + timeOffsets[slot] >= offset) {
-            slot--;
+        int slot = countBelow(offsets, size, offset) - 1;
+        if (slot >= 0) {
+            return positions[slot];
         }
-        return slot;
+        return spilledOffsets.bytes() > 0 && offset > baseOffset ? IN_FILES : 0;
+    }
+
+    /**
+     * A position before the first record below an offset that reaches a timestamp. If none does, it is before the first one with the
+     * largest timestamp. May be {@link #IN_FILES}.
+     */
+    public int positionBeforeTime(long timestamp, long limitOffset) {
+        long offset = offsetBeforeTime(timestamp, limitOffset);
+        return offset == IN_FILES ? IN_FILES : positionBefore(offset);
+    }
+
+    /** The offset of the last time entry up to a timestamp and below a limit, at worst the base offset; or {@link #IN_FILES}. */
+    public long offsetBeforeTime(long timestamp, long limitOffset) {
+        int at = Arrays.binarySearch(times, 0, countBelow(timeOffsets, timesSize, limitOffset), timestamp);
+        int slot = at >= 0 ? at : -at - 2;
+        if (slot >= 0) {
+            return timeOffsetAt(slot);
+        }
+        return spilledTimes.bytes() > 0 ? IN_FILES : baseOffset;
+    }
+
+    private int countBelow(int[] relativeOffsets, int length, long offset) {
+        int relative = (int) Math.max(0, Math.min(offset - baseOffset, Integer.MAX_VALUE));
+        int at = Arrays.binarySearch(relativeOffsets, 0, length, relative);
+        return at >= 0 ? at : -at - 1;
+    }
+
+    /** A spill is due once the batch that ends at this offset is committed and written; {@link Long#MAX_VALUE} while entries are few. */
+    public long spillDueOffset() {
+        return size < SPILL_ENTRIES ? Long.MAX_VALUE : offsetAt(SPILL_ENTRIES - 1);
+    }
+
+    /** The write that spills all but the last of the entries below an offset. The batches below it must be committed and written. */
+    public IndexWrite spill(long belowOffset) {
+        return IndexFiles.encode(
+                this,
+                Math.max(0, countBelow(offsets, size, belowOffset) - 1),
+                Math.max(0, countBelow(timeOffsets, timesSize, belowOffset) - 1));
+    }
+
+    /** The write that leaves only the spilled entries in the files. */
+    public IndexWrite unseal() {
+        return IndexFiles.encode(this, 0, 0);
+    }
+
+    /** Frees the entries of the last {@link #spill}, which the files hold now. */
+    public void spilled(IndexWrite write) {
+        int count = write.offsets().remaining() / IndexFiles.OFFSET_ENTRY;
+        offsets = Arrays.copyOfRange(offsets, count, size + SPARE_SLOTS);
+        positions = Arrays.copyOfRange(positions, count, size + SPARE_SLOTS);
+        size -= count;
+        spilledOffsets = spilledOffsets.plus(write.offsets());
+
+        int timesCount = write.times().remaining() / IndexFiles.TIME_ENTRY;
+        times = Arrays.copyOfRange(times, timesCount, timesSize + SPARE_SLOTS);
+        timeOffsets = Arrays.copyOfRange(timeOffsets, timesCount, timesSize + SPARE_SLOTS);
+        timesSize -= timesCount;
+        spilledTimes = spilledTimes.plus(write.times());
+    }
+
+    /** Bytes of heap that the entries take. */
+    public long heapBytes() {
+        return (long) offsets.length * IndexFiles.OFFSET_ENTRY + (long) times.length * IndexFiles.TIME_ENTRY;
+    }
+
+    FilePrefix spilledOffsets() {
+        return spilledOffsets;
+    }
+
+    FilePrefix spilledTimes() {
+        return spilledTimes;
+    }
+
+    /** The next power of two, so that the arrays do not outgrow {@link #SPILL_ENTRIES} before the entries do. */
+    private static int grown(int length) {
+        return Integer.highestOneBit(length) * 2;
     }
 
     public long timeAt(int slot) {
@@ -133,10 +213,6 @@ public final class SegmentIndex {
         return offsets[slot];
     }
 
-    int position(int slot) {
-        return positions[slot];
-    }
-
     /** Number of time entries. */
     public int timesSize() {
         return timesSize;
@@ -148,8 +224,8 @@ public final class SegmentIndex {
 
     void addOffset(int relativeOffset, int position) {
         if (size == offsets.length) {
-            offsets = Arrays.copyOf(offsets, size * 2);
-            positions = Arrays.copyOf(positions, size * 2);
+            offsets = Arrays.copyOf(offsets, grown(size));
+            positions = Arrays.copyOf(positions, grown(size));
         }
         offsets[size] = relativeOffset;
         positions[size++] = position;

@@ -266,13 +266,13 @@ public final class Dump {
     private void timeIndex(Path file) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(SmallFiles.read(files, file));
         long base = baseOffset(file, SegmentFiles.TIME_INDEX);
-        while (in.remaining() >= 2 * IndexFiles.TIME_ENTRY) {
-            out.accept(
-                    new Fact("time-index").withTime("timestamp", in.getLong()).with("lastOffset", base + in.getInt()));
-        }
-        if (in.remaining() == IndexFiles.TIME_ENTRY) {
-            out.accept(new Fact("time-index-end").with("crc", "%08x".formatted(in.getLong())));
-            in.getInt();
+        while (in.remaining() >= IndexFiles.TIME_ENTRY) {
+            long time = in.getLong();
+            int offset = in.getInt();
+            boolean isSeal = offset == 0 && !in.hasRemaining() && in.position() > IndexFiles.TIME_ENTRY;
+            out.accept(isSeal
+                    ? new Fact("time-index-end").with("crc", "%08x".formatted(time))
+                    : new Fact("time-index").withTime("timestamp", time).with("lastOffset", base + offset));
         }
         checkRest(in);
     }

@@ -37,7 +37,7 @@ final class IndexCheck {
             throws IOException {
         try (FileHandle offsets = files.open(offsetFile, FileSystem.Access.READ);
                 FileHandle times = files.open(timeFile, FileSystem.Access.READ)) {
-            SegmentIndex loaded = IndexFiles.load(offsets, times, baseOffset, size);
+            SegmentIndex loaded = IndexFiles.load(offsets, times, baseOffset, size, Integer.MAX_VALUE);
             boolean bad = loaded == null && !last && times.size() > 0;
             // A broker at work may have dropped the segment since, and its indexes after it.
             if (bad
@@ -58,7 +58,7 @@ final class IndexCheck {
     private SegmentIndex loadAgain(FileSystem files, long baseOffset, long size) throws IOException {
         try (FileHandle offsets = files.open(offsetFile, FileSystem.Access.READ);
                 FileHandle times = files.open(timeFile, FileSystem.Access.READ)) {
-            return IndexFiles.load(offsets, times, baseOffset, size);
+            return IndexFiles.load(offsets, times, baseOffset, size, Integer.MAX_VALUE);
         }
     }
 

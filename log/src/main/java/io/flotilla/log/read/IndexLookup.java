@@ -1,5 +1,7 @@
 package io.flotilla.log.read;
 
+import io.flotilla.log.index.IndexFiles.TimeEntry;
+import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
@@ -57,15 +59,37 @@ public final class IndexLookup {
         return range.closed() ? rebuild(segment, range).positionBefore(offset) : 0;
     }
 
-    /** The indexes of a range; of a closed segment from its files, if they are good. */
-    SegmentIndex load(FileHandle segment, FileRange range) throws IOException {
-        if (!range.closed()) {
-            SegmentIndex index = scan(segment, range, interval);
-            index.addTime();
-            return index;
+    /** See {@link SegmentIndex#positionBeforeTime}. The position is at most the range's end; at worst 0. */
+    long positionBeforeTime(FileHandle segment, FileRange range, long timestamp, long limitOffset) throws IOException {
+        if (range.closed()) {
+            SegmentIndex loaded = loadFiles(range);
+            int position = (loaded != null ? loaded : rebuild(segment, range)).positionBeforeTime(timestamp, limitOffset);
+            if (position != SegmentIndex.IN_FILES) {
+                return position;
+            }
         }
-        SegmentIndex loaded = loadFiles(range);
-        return loaded != null ? loaded : rebuild(segment, range);
+        try (FileHandle times = files.open(SegmentFiles.timeIndex(range.directory(), range.baseOffset()), FileSystem.Access.READ)) {
+            TimeEntry entry = IndexFiles.floorOfTime(times, range.baseOffset(), timestamp, limitOffset);
+            // The entry's batch may lie after the range, in the part that the log also holds in memory.
+            FileRange whole = new FileRange(range.directory(), range.baseOffset(), 0, segment.size(), false);
+            return entry == null ? 0 : Math.min(range.end(), Math.max(0, locate(segment, whole, entry)));
+        } catch (NoSuchFileException e) {
+            LOG.info("{} has no time index", range.file());
+            return 0;
+        }
+    }
+
+    /** A position shortly before the batch that a time entry names, or -1 if the segment has no such batch. */
+    private long locate(FileHandle segment, FileRange range, TimeEntry entry) throws IOException {
+        long position = positionBefore(segment, range, entry.offset());
+        BatchHeaders headers = new BatchHeaders(segment, position, range.end());
+        while (headers.next() && headers.batch().baseOffset() <= entry.offset()) {
+            RecordBatch batch = headers.batch();
+            if (!batch.isRaftEntry() && batch.lastOffset() == entry.offset() && batch.latestTimestamp() == entry.timestamp()) {
+                return position;
+            }
+        }
+        return -1;
     }
 
     private SegmentIndex loadFiles(FileRange range) throws IOException {
@@ -81,12 +105,12 @@ public final class IndexLookup {
 
     private SegmentIndex rebuild(FileHandle segment, FileRange range) throws IOException {
         SegmentIndex index = scan(segment, range, interval);
-        index.addTime();
+        IndexWrite sealed = IndexFiles.seal(index, range.end());
         try {
-            write(SegmentFiles.index(range.directory(), range.baseOffset()), IndexFiles.encodeOffsets(index));
+            write(SegmentFiles.index(range.directory(), range.baseOffset()), sealed.offsets());
             write(
                     SegmentFiles.timeIndex(range.directory(), range.baseOffset()),
-                    IndexFiles.encodeTimes(index, range.end()));
+                    sealed.times());
             LOG.info("Rebuilt the indexes of {}", range.file());
         } catch (IOException e) {
             // Whoever reads now has them; the next one makes them again. It says nothing about the segment.
@@ -106,17 +130,6 @@ public final class IndexLookup {
             files.delete(temporary);
             throw e;
         }
-    }
-
-    /** The indexes of a segment that will be appended to: from its files if these are good, else from its headers. */
-    public static SegmentIndex restore(
-            FileSystem files, FileHandle segment, Path directory, Segment toRestore, int interval) throws IOException {
-        if (toRestore.size() == 0) {
-            return new SegmentIndex(toRestore.baseOffset());
-        }
-        FileRange range = new FileRange(directory, toRestore.baseOffset(), 0, toRestore.size(), false);
-        SegmentIndex loaded = new IndexLookup(files, interval).loadFiles(range);
-        return loaded != null ? loaded : scan(segment, range, interval);
     }
 
     /** Indexes a segment's batches by their headers. */

@@ -85,7 +85,7 @@ public final class TimeSearch {
             rest.tail().forEach(ByteBuf::release);
             throw e;
         }
-        walk(rest, RecordBatch.NO_TIMESTAMP, (range, file, position, batch) -> {
+        walk(rest, Long.MAX_VALUE, (range, file, position, batch) -> {
             if (isBetter(batch.baseOffset(), batch.maxTimestamp(), best[0])) {
                 best[0] = maxIn(load(range, file, position, batch), rest, best[0]);
             }
@@ -149,7 +149,7 @@ public final class TimeSearch {
 
     private boolean walk(FileRange range, Scope scope, long timestamp, Visitor visitor) throws ShortageException {
         try (FileHandle file = files.open(range.file(), FileSystem.Access.READ_SHARED)) {
-            long start = start(file, range, timestamp);
+            long start = range.start() == FileRange.UNKNOWN ? lookup.positionBeforeTime(file, range, timestamp, scope.limitOffset()) : range.start();
             BatchHeaders headers = new BatchHeaders(file, start, range.end());
             // What an index names ends before all that may be wanted: it only tells where the next one belongs.
             long expected = start == 0 ? range.baseOffset() : UNKNOWN_OFFSET;
@@ -183,14 +183,6 @@ public final class TimeSearch {
             String reason = "base offset " + batch.baseOffset() + " where " + expected + " belongs";
             throw new DamagedLogException(new Damage(range.file(), position, reason));
         }
-    }
-
-    private long start(FileHandle file, FileRange range, long timestamp) throws IOException {
-        if (range.start() != FileRange.UNKNOWN) {
-            return range.start();
-        }
-        SegmentIndex index = lookup.load(file, range);
-        return index.positionBefore(index.offsetBeforeTime(timestamp));
     }
 
     private static boolean walk(ByteBuf buffer, Scope scope, Visitor visitor) throws IOException {

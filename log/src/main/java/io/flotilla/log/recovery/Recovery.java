@@ -62,6 +62,7 @@ public final class Recovery {
     private final LastStop lastStop;
     private final Losses losses;
     private final AbortRecovery aborts;
+    private final IndexRecovery indexes;
     private final List<String> notes = new ArrayList<>();
 
     /** The files that were found, and the base offsets of the segments among them. */
@@ -114,6 +115,7 @@ public final class Recovery {
         this.lastStop = lastStop;
         this.losses = losses;
         this.aborts = new AbortRecovery(files, directory, formatVersion);
+        this.indexes = new IndexRecovery(files, logFiles, config.indexIntervalBytes());
     }
 
     /**
@@ -214,7 +216,7 @@ public final class Recovery {
                         return damagedIn(segment, new Damage(file, 0, reason));
                     }
                     segment.restoreIndex(
-                            IndexLookup.restore(files, handle, directory, segment, config.indexIntervalBytes()), nowMs);
+                            indexes.restore(handle, segment, state.endOffset()), nowMs);
                 }
             } catch (NoSuchFileException e) {
                 return damagedIn(segment, new Damage(file, 0, "is missing"));
@@ -341,7 +343,7 @@ public final class Recovery {
         Segment segment = state.active();
         try (FileHandle file = files.open(SegmentFiles.log(directory, segment.baseOffset()), FileSystem.Access.WRITE)) {
             long start = segment.size();
-            TailScan scan = new TailScan(file, state, config, nowMs, commitMark, lastStop, aborts);
+            TailScan scan = new TailScan(file, state, config, nowMs, commitMark, lastStop, aborts, indexes);
             TailScan.Result result = scan.run();
             scanned += segment.size() - start;
             // What begins within this one was merged into it.
@@ -466,7 +468,7 @@ public final class Recovery {
     /** Writes missing indexes, removes files that are no part of the log, and syncs the names. */
     private void tidyUp() throws IOException {
         for (Segment segment : closed) {
-            logFiles.writeIndexes(segment);
+            indexes.seal(segment);
         }
         for (long base : present) {
             // Before the log's start, or within a segment that it was merged into.

@@ -39,6 +39,7 @@ final class TailScan {
     private final long size;
     private final long start;
     private final AbortRecovery aborts;
+    private final IndexRecovery indexes;
     private long lastBatch;
 
     TailScan(
@@ -48,11 +49,12 @@ final class TailScan {
             long nowMs,
             long commitMark,
             LastStop lastStop,
-            AbortRecovery aborts)
+            AbortRecovery aborts, IndexRecovery indexes)
             throws IOException {
         this.file = file;
         this.state = state;
         this.aborts = aborts;
+        this.indexes = indexes;
         this.config = config;
         this.nowMs = nowMs;
         this.commitMark = commitMark;
@@ -68,7 +70,10 @@ final class TailScan {
         String reason = scan.run(this::take);
         while (reason != null) {
             if (reason.equals(PAUSE)) {
-                aborts.write(state);
+                indexes.spillIfDue(state.active().index(), state.highWatermark());
+                if (aborts.isDue(state)) {
+                    aborts.write(state);
+                }
             } else if (!torn.restoreTail(state.active().size(), state.endOffset())) {
                 break;
             }
@@ -78,7 +83,7 @@ final class TailScan {
     }
 
     private String take(RecordBatch batch) {
-        if (aborts.isDue(state)) {
+        if (aborts.isDue(state) || indexes.isDue(state.active().index(), state.highWatermark())) {
             return PAUSE;
         }
         String objection = state.objection(batch);

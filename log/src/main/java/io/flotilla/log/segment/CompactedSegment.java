@@ -1,5 +1,6 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.snapshot.SegmentState;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -11,11 +12,10 @@ import java.util.List;
  * @param file where it is now, durable
  * @param replaced base offsets of the segments whose place it takes; the first is its own
  * @param state the segment it will be
- * @param offsets content of its {@code .index} file
- * @param times content of its {@code .timeindex} file
+ * @param indexes content of its index files
  */
 public record CompactedSegment(
-        Path file, List<Long> replaced, SegmentState state, ByteBuffer offsets, ByteBuffer times) {
+        Path file, List<Long> replaced, SegmentState state, IndexWrite indexes) {
     public CompactedSegment {
         replaced = List.copyOf(replaced);
     }

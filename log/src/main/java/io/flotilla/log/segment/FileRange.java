@@ -1,5 +1,6 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.log.index.SegmentIndex;
 import java.nio.file.Path;
 
 /**
@@ -13,7 +14,7 @@ import java.nio.file.Path;
  */
 public record FileRange(Path directory, long baseOffset, long start, long end, boolean closed) {
     /** No start is known. */
-    public static final long UNKNOWN = -1;
+    public static final long UNKNOWN = SegmentIndex.IN_FILES;
 
     public Path file() {
         return SegmentFiles.log(directory, baseOffset);

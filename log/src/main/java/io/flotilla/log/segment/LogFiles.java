@@ -83,43 +83,14 @@ public final class LogFiles {
         files.syncDirectory(directory);
     }
 
-    /** Writes the index files of a segment, if there is room. Not synced: they can be made anew. */
-    public void writeIndexes(long baseOffset, ByteBuffer offsets, ByteBuffer times) throws IOException {
-        try {
-            replaceUnsynced(SegmentFiles.index(directory, baseOffset), offsets);
-            replaceUnsynced(SegmentFiles.timeIndex(directory, baseOffset), times);
-        } catch (ShortageException e) {
-            // Who needs them makes them. What comes next may be what makes room, or have readers waiting for it.
-            deleteIndexes(baseOffset);
-        }
-    }
-
-    private void deleteIndexes(long baseOffset) throws IOException {
-        files.delete(SegmentFiles.index(directory, baseOffset));
-        files.delete(SegmentFiles.timeIndex(directory, baseOffset));
+    public IndexWriter indexes() {
+        return new IndexWriter(files, directory);
     }
 
     /** Deletes the index files of segments that are about to be dropped: that makes room for the snapshot that must come before. */
     public void deleteIndexes(List<Long> baseOffsets) throws IOException {
         for (long baseOffset : baseOffsets) {
-            deleteIndexes(baseOffset);
-        }
-    }
-
-    /** Writes the index files of a segment that has just been closed. */
-    public void writeIndexes(Segment closed) throws IOException {
-        closed.index().addTime();
-        writeIndexes(
-                closed.baseOffset(),
-                IndexFiles.encodeOffsets(closed.index()),
-                IndexFiles.encodeTimes(closed.index(), closed.size()));
-    }
-
-    private void replaceUnsynced(Path file, ByteBuffer content) throws IOException {
-        files.delete(file);
-        try (FileHandle handle = files.open(file, FileSystem.Access.WRITE)) {
-            // What is written is to be there still if it must be written again.
-            handle.write(new ByteBuffer[] {content.duplicate()}, 1, 0);
+            indexes().delete(baseOffset);
         }
     }
 
@@ -144,7 +115,7 @@ public final class LogFiles {
         if (files.exists(log)) {
             files.rename(log, deleted(baseOffset));
         }
-        deleteIndexes(baseOffset);
+        indexes().delete(baseOffset);
     }
 
     /** Frees the space of dropped segments. May run beside everything else. */
@@ -164,7 +135,7 @@ public final class LogFiles {
         long baseOffset = compacted.state().baseOffset();
         Path log = SegmentFiles.log(directory, baseOffset);
         if (files.exists(compacted.file())) {
-            deleteIndexes(baseOffset);
+            indexes().delete(baseOffset);
             files.rename(compacted.file(), log);
         } else if (size(log) != compacted.state().size()) {
             // Else this is tried again after a shortage, and the file has its name already.
@@ -172,7 +143,7 @@ public final class LogFiles {
         }
         // Before any other is gone.
         files.syncDirectory(directory);
-        writeIndexes(baseOffset, compacted.offsets(), compacted.times());
+        indexes().seal(compacted.indexes());
         List<Long> others = compacted.replaced().subList(1, compacted.replaced().size());
         for (long other : others) {
             markDeleted(other);

@@ -94,6 +94,11 @@ public final class Segment {
         return index;
     }
 
+    /** Position of a batch that ends shortly before an offset, or {@link FileRange#UNKNOWN} if only the index file knows. */
+    public long positionBefore(long offset) {
+        return index == null ? FileRange.UNKNOWN : index.positionBefore(offset);
+    }
+
     void appendRaftEntry(int bytes, long nowMs) {
         grow(bytes, nowMs);
     }

@@ -1,5 +1,6 @@
 package io.flotilla.log.write;
 
+import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.index.IndexFiles;
 import io.flotilla.log.model.PurgeMarks;
@@ -32,6 +33,10 @@ public final class LogSteps {
         void run() throws IOException;
     }
 
+    /** A step that does not depend on the appends before it, so they need no sync. */
+    @FunctionalInterface
+    interface IndependentStep extends Step {}
+
     private final LogWriter writer;
     private final ActiveFile file;
     private final LogFiles files;
@@ -60,12 +65,15 @@ public final class LogSteps {
     }
 
     /** Cuts the log: removes whole segments, newest first so that no crash leaves a gap, then shortens the one before. */
-    public void truncate(List<Segment> removed, long active, long size) {
+    public void truncate(List<Segment> removed, Segment last) {
+        long active = last.baseOffset();
+        long size = last.size();
+        IndexWrite unseal = last.index().unseal();
         List<Long> baseOffsets = baseOffsets(removed);
         writer.thenUndo(() -> {
             if (!baseOffsets.isEmpty()) {
                 // The one before was closed, with indexes of what is cut now. It may come to the same length again.
-                files.deleteIndexes(List.of(active));
+                files.indexes().unseal(unseal);
             }
             for (long baseOffset : baseOffsets) {
                 files.dropSegment(baseOffset);
@@ -180,10 +188,17 @@ public final class LogSteps {
 
     /** Encodes a segment's indexes now; the step writes them. */
     private Step writeIndexes(Segment segment) {
-        segment.index().addTime();
-        ByteBuffer offsets = IndexFiles.encodeOffsets(segment.index());
-        ByteBuffer times = IndexFiles.encodeTimes(segment.index(), segment.size());
-        return () -> files.writeIndexes(segment.baseOffset(), offsets, times);
+        IndexWrite seal = IndexFiles.seal(segment.index(), segment.size());
+        return () -> files.indexes().seal(seal);
+    }
+
+    /** Appends entries to the active segment's index files, and tells the loop whether that worked. */
+    public void spillIndex(IndexWrite write, Consumer<Boolean> done) {
+        IndependentStep spill = () -> {
+            boolean isWritten = files.indexes().spill(write);
+            loop.execute(() -> done.accept(isWritten));
+        };
+        writer.then(spill);
     }
 
     /** The numbers by which the segments' files are named. */

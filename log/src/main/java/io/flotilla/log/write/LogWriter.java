@@ -281,6 +281,8 @@ public final class LogWriter extends RedoTarget {
                 }
                 left -= append.bytes().readableBytes();
                 group.add(append);
+            } else if (((Change) work).step() instanceof LogSteps.IndependentStep step) {
+                step.run();
             } else {
                 writeGroup();
                 sync();

@@ -46,11 +46,11 @@ class SegmentIndexTest {
         SegmentIndex index = example(10, 5, 20, 20, 30);
         assertThat(index.maxTimestamp()).isEqualTo(30);
         assertThat(index.maxTimestampOffset()).isEqualTo(1009);
-        assertThat(index.offsetBeforeTime(9)).isEqualTo(1000);
-        assertThat(index.offsetBeforeTime(10)).isEqualTo(1001);
-        assertThat(index.offsetBeforeTime(20)).isEqualTo(1005);
-        assertThat(index.offsetBeforeTime(25)).isEqualTo(1005);
-        assertThat(index.offsetBeforeTime(30)).isEqualTo(1009);
+        assertThat(index.offsetBeforeTime(9, 9999)).isEqualTo(1000);
+        assertThat(index.offsetBeforeTime(10, 9999)).isEqualTo(1001);
+        assertThat(index.offsetBeforeTime(20, 9999)).isEqualTo(1005);
+        assertThat(index.offsetBeforeTime(25, 9999)).isEqualTo(1005);
+        assertThat(index.offsetBeforeTime(30, 9999)).isEqualTo(1009);
     }
 
     @Test
@@ -59,9 +59,9 @@ class SegmentIndexTest {
         index.truncate(1004, 10, 1001);
         assertThat(index.maxTimestamp()).isEqualTo(10);
         assertThat(index.positionBefore(9999)).isEqualTo(100);
-        assertThat(index.offsetBeforeTime(99)).isEqualTo(1001);
+        assertThat(index.offsetBeforeTime(99, 9999)).isEqualTo(1001);
         index.append(1005, 200, 15, 99);
-        assertThat(index.offsetBeforeTime(15)).isEqualTo(1005);
+        assertThat(index.offsetBeforeTime(15, 9999)).isEqualTo(1005);
     }
 
     @Test
@@ -104,8 +104,9 @@ class SegmentIndexTest {
     }
 
     private void store(SegmentIndex index, long size) throws IOException {
-        write(OFFSETS, IndexFiles.encodeOffsets(index));
-        write(TIMES, IndexFiles.encodeTimes(index, size));
+        IndexWrite sealed = IndexFiles.seal(index, size);
+        write(OFFSETS, sealed.offsets());
+        write(TIMES, sealed.times());
     }
 
     private void write(Path file, ByteBuffer content) throws IOException {

@@ -1,0 +1,49 @@
+package io.flotilla.log;
+
+import org.jspecify.annotations.NullMarked;
+import io.flotilla.log.index.SegmentIndex;
+import io.flotilla.log.index.IndexWrite;
+
+/** Moves the older index entries of a log's active segment from the heap to its index files. Used on the log's loop. */
+@NullMarked
+final class IndexSpills {
+    private final PartitionLog log;
+    private boolean isWriting;
+
+    /** The last spill met a shortage, so the next one waits for a tick. */
+    private boolean isPaused;
+
+    IndexSpills(PartitionLog log) {
+        this.log = log;
+    }
+
+    /** Starts a spill if one is due. */
+    void poll() {
+        SegmentIndex index = log.state().active().index();
+        if (index.spillDueOffset() == Long.MAX_VALUE || isWriting || isPaused || !log.isUsable()) {
+            return;
+        }
+        long settledOffset = log.offsetAfter(Math.min(log.committedIndex(), log.durableIndex()));
+        if (index.spillDueOffset() >= settledOffset) {
+            return;
+        }
+        IndexWrite write = index.spill(settledOffset);
+        int generation = log.generation();
+        isWriting = true;
+        log.writer().steps().spillIndex(write, isWritten -> {
+            isWriting = false;
+            isPaused = !isWritten;
+            // A seal or a truncation that was queued meanwhile cuts these entries off the files again.
+            if (isWritten && generation == log.generation() && index == log.state().active().index()) {
+                index.spilled(write);
+            }
+            poll();
+        });
+        log.writer().kick();
+    }
+
+    void tick() {
+        isPaused = false;
+        poll();
+    }
+}
