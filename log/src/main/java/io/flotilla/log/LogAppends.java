@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.segment.RollRule;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.read.TailChunk;
 import io.flotilla.log.segment.LogState;
@@ -42,7 +43,7 @@ final class LogAppends {
             cursor.wrap(batches);
             while (cursor.next() == BatchCursor.Step.BATCH) {
                 RecordBatch batch = cursor.batch();
-                boolean roll = state.shouldRoll(batch, log.config(), nowMs);
+                boolean roll = RollRule.shouldRoll(state, batch, log.config(), nowMs);
                 if (roll || cursor.position() + batch.sizeInBytes() - run.start > MOST_CHUNK_BYTES) {
                     run.queue(batches);
                     if (roll) {

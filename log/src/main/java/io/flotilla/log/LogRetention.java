@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.segment.RollRule;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.segment.LogState;
@@ -13,8 +14,8 @@ import java.util.List;
  * the log's loop only.
  */
 public final class LogRetention {
-    /** So many producers may be read again after a crash though they were forgotten. */
-    static final int MOST_FORGOTTEN_PRODUCERS = 1_000;
+    /** So many producers may be read again after a crash though they were forgotten, or a quarter as many as the log still has. */
+    static final int MOST_FORGOTTEN_PRODUCERS = 128;
 
     private final PartitionLog log;
     private final LogWriter writer;
@@ -90,7 +91,7 @@ public final class LogRetention {
      * otherwise keep the expired ones before it.
      */
     public void rollIfOlderThan(long ageMs, long nowMs) {
-        if (log.isUsable() && log.state().isActiveOlderThan(ageMs, nowMs)) {
+        if (log.isUsable() && RollRule.isActiveOlderThan(log.state(), ageMs, nowMs)) {
             log.roll();
             writer.kick();
         }
@@ -98,7 +99,7 @@ public final class LogRetention {
 
     /** The time from which {@link #rollIfOlderThan} closes the active segment. */
     public long nextRollMs(long ageMs) {
-        return log.state().activeReachesAgeMs(ageMs);
+        return RollRule.activeReachesAgeMs(log.state(), ageMs);
     }
 
     /** Drops the whole segments below the log start and the local start. */
@@ -124,7 +125,7 @@ public final class LogRetention {
         forgottenProducers += producers.size();
         producers.expire(nowMs, silentMs, log.config().maxProducerIds(), log.committedIndex());
         forgottenProducers -= producers.size();
-        if (forgottenProducers >= MOST_FORGOTTEN_PRODUCERS) {
+        if (forgottenProducers >= Math.max(MOST_FORGOTTEN_PRODUCERS, producers.size() / 4)) {
             forgottenProducers = 0;
             writeSnapshot(List.of());
         }

@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.read.TailCache;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
@@ -22,7 +23,7 @@ import java.util.function.LongSupplier;
  * @param reads runs what reads from files: so many at a time that writes and syncs find a thread
  * @param recheckMs how long what was written or checked may be sent to consumers without being checked again, in milliseconds
  * @param formatVersion the newest format that files may be written in; it can rise at any time
- * @param cachedBytes bytes that all logs of the directory hold in memory
+ * @param cache what all logs of the directory hold in memory
  * @param removals removes what a snapshot has replaced
  * @param onCommitMark told when a log's commit mark changes, once for each {@link PartitionLog#watchCommitMark}
  * @param onClosed told when a log is closed
@@ -38,18 +39,11 @@ public record LogStore(
         LongSupplier recheckMs,
         IntSupplier formatVersion,
         ByteBufAllocator allocator,
-        AtomicLong cachedBytes,
+        TailCache cache,
         LogRules rules,
         PacedRemovals removals,
         Consumer<PartitionLog> onCommitMark,
         Consumer<PartitionLog> onClosed) {
-
-    /** Past this all logs of the directory keep in memory only what they must, in bytes. */
-    private static final long MOST_CACHED_BYTES = 128L << 20;
-
-    boolean isCacheFull() {
-        return cachedBytes.get() > MOST_CACHED_BYTES;
-    }
 
     LogWriter writer(GroupId id, Executor loop, WriteProgress progress) {
         return new LogWriter(id, files, flusher, openSegments, loop, progress);

@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.segment.LogHeap;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.mirror.MirrorHistory;
@@ -137,9 +138,14 @@ public abstract class LogView {
         return new EpochEnd(found, local.endOffset());
     }
 
-    /** The configuration in force before the first entry, then those in the log, by index. */
+    /** The configuration in force before the first entry, the last of each segment, and all recent ones, by index. */
     public List<Configuration> configurations() {
         return List.copyOf(state.configurations());
+    }
+
+    /** Whether {@link #configurations} lists the one of this index. */
+    public boolean hasConfiguration(long index) {
+        return state.configurations().stream().anyMatch(configuration -> configuration.index() == index);
     }
 
     /** Index of the newest configuration. */
@@ -169,6 +175,11 @@ public abstract class LogView {
             result.add(new SegmentInfo(segment.baseOffset(), state.endOffsetOf(i), segment.size(), segment.newestMs()));
         }
         return result;
+    }
+
+    /** About how much heap its segments, indexes, terms and remote objects take. {@link #producers} count their own. */
+    public long heapBytes() {
+        return LogHeap.bytes(state);
     }
 
     /** Bytes of all segments, written or not. */

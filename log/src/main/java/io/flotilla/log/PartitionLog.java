@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.log.flush.Priority;
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.LogConfig;
@@ -69,7 +70,7 @@ public final class PartitionLog extends LogView {
         this.flags = new LogFlags(this, flags);
         this.store = store;
         this.config = config;
-        this.tail = new Tail(store.cachedBytes());
+        this.tail = new Tail(store.cache());
         this.removals = new DelayedRemovals(store.blocking(), config.fileDeleteDelayMs());
         this.snapshots = new PendingSnapshots(removals, state.listedIndex(), store.rules());
         this.commitMark.set(state().committedIndex());
@@ -230,7 +231,7 @@ public final class PartitionLog extends LogView {
 
     /** What a follower needs that lacks entries before {@link #firstIndex}. */
     public LogSnapshot snapshotForInstall() {
-        Snapshot snapshot = state().baseSnapshot();
+        Snapshot snapshot = Snapshots.base(state());
         return new LogSnapshot(snapshot.index(), snapshot.term(), snapshot.encode());
     }
 
@@ -276,6 +277,7 @@ public final class PartitionLog extends LogView {
         // Not on commit: a busy log would shrink and grow with every round of replication.
         tail.shrink();
         state().shrink();
+        state().configurations().dropSuperseded(commitMark(), state().segments());
     }
 
     /**
@@ -482,8 +484,7 @@ public final class PartitionLog extends LogView {
 
     /** Frees what durable and committed entries no longer need. */
     private void settle() {
-        long wanted = store.isCacheFull() ? 0 : config.cacheBytes();
-        tail.trim(disk().durableIndex(), state().committedIndex(), wanted);
+        tail.trim(disk().durableIndex(), state().committedIndex(), config.cacheBytes());
         state().dropIndexes(disk().syncedIndex());
         spills.poll();
         long mark = Math.min(state().committedIndex(), disk().syncedIndex());

@@ -1,5 +1,6 @@
 package io.flotilla.broker.lifecycle;
 
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.tier.backup.Backups;
@@ -75,7 +76,7 @@ final class RestoredLogs {
                         .logs()
                         .create(
                                 id,
-                                LogState.restoredSnapshot(
+                                Snapshots.restored(
                                         ByteBufUtil.getBytes(configuration), base.logStartOffset(), base.manifest()));
             }
         } catch (IOException e) {

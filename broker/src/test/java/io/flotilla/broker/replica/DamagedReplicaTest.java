@@ -1,5 +1,6 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.log.segment.Snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.SmallFiles;
@@ -77,7 +78,7 @@ class DamagedReplicaTest extends RecoveryFixture {
                 files,
                 SegmentFiles.snapshot(LOG, 0),
                 ByteBuffer.wrap(
-                        LogState.emptySnapshot(ByteBufUtil.getBytes(none)).encode()));
+                        Snapshots.empty(ByteBufUtil.getBytes(none)).encode()));
         cluster.start(follower);
         cluster.await(() -> cluster.replica(follower) != null
                 && cluster.replica(follower).group().core().configuration().isVoter(follower));

@@ -1,5 +1,6 @@
 package io.flotilla.log.dir;
 
+import io.flotilla.log.read.TailCache;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.PacedRemovals;
 import io.flotilla.log.flush.BackgroundPace;
@@ -245,6 +246,10 @@ public final class LogDirectory {
      */
     public void setRecheckMs(long ms) {
         open.setRecheckMs(ms);
+    }
+
+    public TailCache cache() {
+        return open.cache();
     }
 
     /** Sets how much of the disk the redo journal may take, in bytes; 0: it is not used. Does not block. */

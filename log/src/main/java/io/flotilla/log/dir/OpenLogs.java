@@ -1,5 +1,7 @@
 package io.flotilla.log.dir;
 
+import io.flotilla.log.read.TailCache;
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.LogStore;
 import io.flotilla.log.PacedRemovals;
@@ -74,7 +76,7 @@ final class OpenLogs {
     private final IntSupplier formatVersion;
     private final PacedRemovals removals;
     private final Map<String, PartitionLog> open = new ConcurrentSkipListMap<>();
-    private final AtomicLong cachedBytes = new AtomicLong();
+    private final TailCache cache = new TailCache();
     private final OpenSegments segments = new OpenSegments();
 
     /** Logs whose commit mark may be ahead of the journal's. */
@@ -108,6 +110,10 @@ final class OpenLogs {
     /** The files that these logs keep open for appends. */
     OpenSegments segments() {
         return segments;
+    }
+
+    TailCache cache() {
+        return cache;
     }
 
     /** How long what was checked may be read without being checked again, in milliseconds. */
@@ -249,7 +255,7 @@ final class OpenLogs {
 
     /** Makes a log; there is nothing to recover. */
     private OpenResult create(Request request, HardStateJournal journal, boolean forgetful) throws IOException {
-        Snapshot empty = LogState.emptySnapshot(request.initialConfiguration());
+        Snapshot empty = Snapshots.empty(request.initialConfiguration());
         Set<LogFlag> flags = EnumSet.noneOf(LogFlag.class);
         if (forgetful) {
             flags.add(LogFlag.FORGETFUL);
@@ -340,7 +346,7 @@ final class OpenLogs {
                 () -> recheckMs,
                 formatVersion,
                 allocator,
-                cachedBytes,
+                cache,
                 rules,
                 removals,
                 marked::add,

@@ -30,6 +30,11 @@ public final class RaftEntries {
         return offset + 1 + dropped + countBefore(offset);
     }
 
+    /** Bytes of heap that the list takes. */
+    public long heapBytes() {
+        return (long) indexes.length * Long.BYTES;
+    }
+
     /** Whether the entry at this index is Raft's. */
     public boolean contains(long index) {
         return Arrays.binarySearch(indexes, 0, size, index) >= 0;
@@ -54,7 +59,7 @@ public final class RaftEntries {
             throw new IllegalStateException("Raft entry " + index + " after " + indexes[size - 1]);
         }
         if (size == indexes.length) {
-            indexes = Arrays.copyOf(indexes, size * 2);
+            indexes = Arrays.copyOf(indexes, size + size / 8 + 4);
         }
         indexes[size++] = index;
     }
@@ -67,7 +72,7 @@ public final class RaftEntries {
     /** Only counts the entries before an index from now on: the log starts there. */
     public void dropBefore(long index) {
         int count = countUpTo(index - 1);
-        System.arraycopy(indexes, count, indexes, 0, size - count);
+        indexes = Arrays.copyOfRange(indexes, count, size);
         size -= count;
         dropped += count;
     }

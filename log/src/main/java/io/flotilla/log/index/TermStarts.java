@@ -1,5 +1,9 @@
 package io.flotilla.log.index;
 
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.RandomAccess;
+import java.util.AbstractList;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,26 +13,66 @@ import java.util.List;
  * offsets never fall. Not thread-safe.
  */
 public final class TermStarts {
-    private final List<TermStart> starts = new ArrayList<>();
+    /** Immutable, so that a read shares it instead of copying every term of an old log. */
+    private Packed starts = new Packed(new int[0], new long[0], new long[0], 0);
 
-    /** The starts, oldest first. Below the log's first index only the term in force there is kept. */
-    public List<TermStart> list() {
-        return List.copyOf(starts);
+    /** The first entries of three arrays. A longer list may share the arrays, but nobody changes an entry. */
+    private static final class Packed extends AbstractList<TermStart> implements RandomAccess {
+        private final int[] terms;
+        private final long[] indexes;
+        private final long[] offsets;
+        private final int size;
+
+        Packed(int[] terms, long[] indexes, long[] offsets, int size) {
+            this.terms = terms;
+            this.indexes = indexes;
+            this.offsets = offsets;
+            this.size = size;
+        }
+
+        @Override
+        public TermStart get(int at) {
+            return new TermStart(terms[Objects.checkIndex(at, size)], indexes[at], offsets[at]);
+        }
+
+        @Override
+        public int size() {
+            return size;
+        }
+
+        Packed plus(int term, long index, long offset) {
+            Packed target = size < terms.length ? this : copy(0, size);
+            target.terms[size] = term;
+            target.indexes[size] = index;
+            target.offsets[size] = offset;
+            return new Packed(target.terms, target.indexes, target.offsets, size + 1);
+        }
+
+        Packed copy(int from, int to) {
+            int end = to + (to - from) / 8 + 2;
+            return new Packed(
+                    Arrays.copyOfRange(terms, from, end), Arrays.copyOfRange(indexes, from, end), Arrays.copyOfRange(offsets, from, end), to - from);
+        }
     }
 
-    /** The term of the entry at an index, and those that begin after it; a copy, so for any thread. */
+    /** The starts, oldest first, for any thread. Below the log's first index only the term in force there is kept. */
+    public List<TermStart> list() {
+        return starts;
+    }
+
+    /** The term of the entry at an index, and those that begin after it; for any thread. */
     public List<TermStart> from(long index) {
-        return List.copyOf(starts.subList(Math.max(0, floor(index)), starts.size()));
+        return starts.subList(Math.max(0, floor(index)), starts.size());
     }
 
     /** The oldest term, 0 before any entry. */
     public int firstTerm() {
-        return starts.isEmpty() ? 0 : starts.get(0).term();
+        return starts.isEmpty() ? 0 : starts.terms[0];
     }
 
     /** The newest term, 0 before any entry. */
     public int lastTerm() {
-        return starts.isEmpty() ? 0 : starts.get(starts.size() - 1).term();
+        return starts.isEmpty() ? 0 : starts.terms[starts.size() - 1];
     }
 
     /** Notes an entry appended: a start, if its term is new. */
@@ -38,26 +82,26 @@ public final class TermStarts {
             throw new IllegalStateException("Term " + term + " at index " + index + " after term " + last);
         }
         if (term > last) {
-            starts.add(new TermStart(term, index, offset));
+            starts = starts.plus(term, index, offset);
         }
     }
 
     /** Term of the entry at an index not beyond the log's end; 0 for index 0. */
     public int termAt(long index) {
         int at = floor(index);
-        return at < 0 ? 0 : starts.get(at).term();
+        return at < 0 ? 0 : starts.terms[at];
     }
 
     /** Forgets terms that begin at or after an index: the log was truncated. */
     public void truncateFrom(long index) {
-        starts.subList(floor(index - 1) + 1, starts.size()).clear();
+        starts = starts.copy(0, floor(index - 1) + 1);
     }
 
     /** Forgets terms that end before {@code firstIndex - 1}: the log starts at that first index. */
     public void dropBefore(long firstIndex) {
         int keep = floor(firstIndex - 1);
         if (keep > 0) {
-            starts.subList(0, keep).clear();
+            starts = starts.copy(keep, starts.size());
         }
     }
 
@@ -73,10 +117,10 @@ public final class TermStarts {
             return new EpochEnd(epoch, logEndOffset);
         }
         int next = 0;
-        while (starts.get(next).term() <= epoch) {
+        while (starts.terms[next] <= epoch) {
             next++;
         }
-        int found = next == 0 ? epoch : starts.get(next - 1).term();
+        int found = next == 0 ? epoch : starts.terms[next - 1];
         return new EpochEnd(found, starts.get(next).offset());
     }
 
@@ -104,7 +148,7 @@ public final class TermStarts {
         int high = starts.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (starts.get(middle).index() <= index) {
+            if (starts.indexes[middle] <= index) {
                 low = middle + 1;
             } else {
                 high = middle;

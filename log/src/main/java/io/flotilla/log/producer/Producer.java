@@ -14,6 +14,11 @@ final class Producer {
     /** Batches that can be told when repeated: as many as a client keeps in flight (KIP-98). */
     static final int REMEMBERED = 5;
 
+    // Measured. The first includes the producer's place in its log's table, and the last the list of markers.
+    private static final int OWN_BYTES = 112;
+    private static final int BATCH_BYTES = 60;
+    private static final int MARKER_BYTES = 96;
+
     final long id;
     /** When the newest batch came, by the clock of this broker, in milliseconds. */
     long lastSeenMs;
@@ -35,6 +40,12 @@ final class Producer {
 
     boolean isEmpty() {
         return size == 0 && lastMarker() == null;
+    }
+
+    /** About how much heap it takes; 0 while it is empty. */
+    int heapBytes() {
+        int entries = size * BATCH_BYTES + (markers == null ? 0 : markers.size() * MARKER_BYTES);
+        return entries == 0 ? 0 : OWN_BYTES + entries;
     }
 
     boolean hasBatches() {

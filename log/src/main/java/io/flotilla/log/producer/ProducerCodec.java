@@ -49,6 +49,7 @@ final class ProducerCodec {
                 producer.add(ProducedMarker.readFrom(in), Long.MAX_VALUE);
             }
         }
+        state.recount();
         return state;
     }
 

@@ -67,6 +67,12 @@ public final class ProducerState {
     private Producer newest;
     private final Transactions transactions = new Transactions();
 
+    /** The sum of {@link Producer#heapBytes}. */
+    private long heapBytes;
+
+    /** The most producers that {@link #expire} has found in the current table. */
+    private int peakSize;
+
     /** The highest offset of a marker whose producer has expired, or -1. */
     private long expiredMarkerOffset = -1;
 
@@ -120,14 +126,19 @@ public final class ProducerState {
                 batch.baseOffset(),
                 batch.maxTimestamp(),
                 producer.before(batch.producerEpoch(), batch.baseSequence()));
+        heapBytes -= producer.heapBytes();
         producer.add(produced, committedIndex);
+        heapBytes += producer.heapBytes();
     }
 
     private void appendMarker(RecordBatch batch, long index, long committedIndex, long nowMs) {
         TransactionMarker marker = TransactionMarker.parse(batch);
         ProducedMarker produced = new ProducedMarker(
                 index, batch.baseOffset(), marker.producerEpoch(), marker.coordinatorEpoch(), batch.maxTimestamp());
-        seen(marker.producerId(), nowMs).add(produced, committedIndex);
+        Producer producer = seen(marker.producerId(), nowMs);
+        heapBytes -= producer.heapBytes();
+        producer.add(produced, committedIndex);
+        heapBytes += producer.heapBytes();
         transactions.appendMarker(marker.producerId(), batch.baseOffset(), marker.commit());
     }
 
@@ -191,6 +202,7 @@ public final class ProducerState {
         producers = new LongObjectHashMap<>();
         oldest = null;
         newest = null;
+        heapBytes = 0;
     }
 
     /** No truncation can undo a {@link #clear} up to this index any more. */
@@ -217,6 +229,16 @@ public final class ProducerState {
             }
             producer = next;
         }
+        recount();
+    }
+
+    void recount() {
+        heapBytes = producers.values().stream().mapToLong(Producer::heapBytes).sum();
+    }
+
+    /** About how much heap the producers take. */
+    public long heapBytes() {
+        return heapBytes;
     }
 
     /**
@@ -230,6 +252,7 @@ public final class ProducerState {
                 producer.lastSeenMs = Math.min(producer.lastSeenMs, nowMs);
             }
         }
+        peakSize = Math.max(peakSize, producers.size());
         Producer next = oldest;
         while (next != null
                 && next.lastIndex() <= committedIndex
@@ -241,6 +264,13 @@ public final class ProducerState {
                 expiredMarkerOffset = Math.max(expiredMarkerOffset, marker == null ? -1 : marker.offset());
                 remove(producer);
             }
+        }
+        if (producers.size() < peakSize / 4) {
+            // The table never shrinks by itself.
+            LongObjectHashMap<Producer> smaller = new LongObjectHashMap<>();
+            smaller.putAll(producers);
+            producers = smaller;
+            peakSize = smaller.size();
         }
     }
 
@@ -334,6 +364,7 @@ public final class ProducerState {
     private void remove(Producer producer) {
         unlink(producer);
         producers.remove(producer.id);
+        heapBytes -= producer.heapBytes();
     }
 
     private void unlink(Producer producer) {

@@ -17,16 +17,13 @@ public final class Tail {
     /** What is not committed is held up to this, for followers that still need it. */
     private static final int MOST_UNCOMMITTED_BYTES = 8 << 20;
 
-    /** Past this all tails of the directory hold only what is not durable: many stalled partitions would take all memory. */
-    static final long MAX_SHARED_BYTES = 256L << 20;
-
     /** Each chunk counts this much more against the directory's limits. It takes 100 bytes of heap, so tiny batches would fill the heap first. */
     private static final int CHUNK_OVERHEAD_BYTES = 512;
 
     private static final int INITIAL_CHUNKS = 4;
 
     /** Bytes held by all tails of the directory, with the overhead of their chunks. */
-    private final AtomicLong shared;
+    private final TailCache shared;
 
     private TailChunk[] ring = new TailChunk[INITIAL_CHUNKS];
     private int head;
@@ -34,7 +31,7 @@ public final class Tail {
     private long bytes;
 
     /** @param shared bytes held by all tails that share a limit; this one adds its own */
-    public Tail(AtomicLong shared) {
+    public Tail(TailCache shared) {
         this.shared = shared;
     }
 
@@ -92,10 +89,11 @@ public final class Tail {
     /**
      * Lets go of the oldest durable chunks while more is held than wanted.
      *
-     * @param wantedCommitted bytes to hold of what is committed
+     * @param maxCommitted bytes to hold of what is committed
      */
-    public void trim(long durableIndex, long committedIndex, long wantedCommitted) {
-        long wantedUncommitted = shared.get() > MAX_SHARED_BYTES ? 0 : MOST_UNCOMMITTED_BYTES;
+    public void trim(long durableIndex, long committedIndex, long maxCommitted) {
+        long wantedCommitted = shared.keepsCommitted() ? maxCommitted : 0;
+        long wantedUncommitted = shared.keepsUncommitted() ? MOST_UNCOMMITTED_BYTES : 0;
         while (size > 0 && get(0).lastIndex() <= durableIndex) {
             long wanted = get(0).lastIndex() <= committedIndex ? wantedCommitted : wantedUncommitted;
             if (bytes <= wanted) {
@@ -181,7 +179,7 @@ public final class Tail {
 
     private void count(TailChunk chunk, long sign) {
         bytes += sign * chunk.size();
-        shared.addAndGet(sign * (chunk.size() + CHUNK_OVERHEAD_BYTES));
+        shared.add(sign * (chunk.size() + CHUNK_OVERHEAD_BYTES));
     }
 
     private TailChunk get(int number) {

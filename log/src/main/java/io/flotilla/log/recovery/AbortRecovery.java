@@ -1,5 +1,6 @@
 package io.flotilla.log.recovery;
 
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.AbortFile;
@@ -62,7 +63,7 @@ final class AbortRecovery {
      */
     byte[] snapshotBefore(LogState state, int segment, Manifest manifest) throws IOException {
         Snapshot before =
-                Snapshot.decode(state.snapshotBefore(segment, manifest).encode());
+                Snapshot.decode(Snapshots.before(state, segment, manifest).encode());
         Transactions transactions = before.producers().transactions();
         long offset = before.endOffset();
         AbortedRanges spanning = state.transactions().aborted().overlapping(offset, offset);

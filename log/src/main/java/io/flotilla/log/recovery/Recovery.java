@@ -44,7 +44,7 @@ public final class Recovery {
         record Recovered(LogState state, long scannedBytes, long cutBytes, String notes) implements Outcome {}
 
         /**
-         * The files cannot be trusted; nothing was changed.
+         * The files cannot be trusted; nothing but index and abort files was changed.
          *
          * @param spot where a repair has to begin, or null if there is none
          */
@@ -72,23 +72,12 @@ public final class Recovery {
     private final List<Segment> closed = new ArrayList<>();
     private LogState state;
     private long commitMark;
-    private boolean isFromOlderSnapshot;
-
-    /** The index in the newest snapshot's name, even if that file is corrupt; 0 if there is none. */
-    private long newestSnapshotIndex;
+    private SnapshotRecovery start;
 
     /** The files were durable as they were found. */
     private boolean isSynced;
-    /** A snapshot of the log before a damaged segment, which those on the disk are to give way to; or null. */
-    private byte[] earlier;
 
     private long scanned;
-
-    /** Compaction has rewritten the segments below this offset since the snapshot was written. */
-    private long compactedTo;
-
-    /** Retention or tiered storage has dropped the segments below this offset since the snapshot was written. */
-    private long droppedBelow;
 
     /**
      * @param commitMark index up to which the log is known to be committed and durable here
@@ -130,201 +119,16 @@ public final class Recovery {
         isSynced = isFirstAttempt && lastStop == LastStop.CLEAN;
         names = logFiles.names();
         present = SegmentFiles.numbers(names, SegmentFiles.LOG);
-        List<Snapshot> snapshots = snapshots(initialConfiguration, isCheckedInFull);
-        isFromOlderSnapshot = !notes.isEmpty();
-        if (snapshots.isEmpty()) {
-            String reason = "no snapshot can be read, and the log does not begin at offset 0";
-            return new Outcome.Damaged(
-                    new Damage(directory, 0, reason), null, Remains.withoutBeginning(LogEnd.offset(files, directory)));
+        start = new SnapshotRecovery(files, logFiles, names, commitMark, nowMs, losses, aborts, indexes);
+        Outcome damaged = start.run(initialConfiguration, isCheckedInFull);
+        if (damaged != null) {
+            return damaged;
         }
-        if (losses == Losses.ACCEPTED) {
-            logFiles.setForgetful();
-        }
-        Outcome damaged = null;
-        for (Snapshot snapshot : snapshots) {
-            commitMark = Math.max(commitMark, snapshot.index());
-            state = new LogState(snapshot);
-            compactedTo = 0;
-            droppedBelow = 0;
-            Outcome damage = checkSegments();
-            if (damage == null && isCheckedInFull) {
-                damage = checkBatches();
-            }
-            if (damage == null) {
-                return scan();
-            }
-            damaged = damaged == null ? damage : damaged;
-            if (notes.isEmpty()) {
-                break;
-            }
-        }
-        return damaged;
-    }
-
-    /** The good snapshots, newest first. Those after the first count if that is not the newest: compaction may have gone past it. */
-    private List<Snapshot> snapshots(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
-        List<Snapshot> good = new ArrayList<>();
-        List<Long> indexes = SegmentFiles.numbers(names, SegmentFiles.SNAPSHOT);
-        newestSnapshotIndex = indexes.isEmpty() ? 0 : indexes.get(indexes.size() - 1);
-        for (int i = indexes.size() - 1; i >= 0 && (good.isEmpty() || !notes.isEmpty()); i--) {
-            Path file = SegmentFiles.snapshot(directory, indexes.get(i));
-            try {
-                good.add(Snapshot.read(files, file));
-            } catch (InvalidSnapshotException e) {
-                notes.add(file.getFileName() + " is corrupt (" + e.getMessage() + ")");
-            }
-        }
-        boolean isWhole = !present.isEmpty() && present.get(0) == 0;
-        // A crash can leave the first segment behind while later ones that the snapshot dropped are gone.
-        boolean hasDropped = !good.isEmpty() && good.get(0).segments().get(0).baseOffset() > 0;
-        if (isWhole && isCheckedInFull && !hasDropped) {
-            // They still say how far the log must reach.
-            good.forEach(snapshot -> commitMark = Math.max(commitMark, snapshot.index()));
-            return List.of(LogState.emptySnapshot(initialConfiguration));
-        }
-        if (isWhole && (good.isEmpty() || !notes.isEmpty())) {
-            good.add(LogState.emptySnapshot(initialConfiguration));
-        }
-        return good;
-    }
-
-    /** Holds the files against the snapshot's list, and gives the segment to be appended to its indexes. */
-    private Outcome checkSegments() throws IOException {
-        if (!notes.isEmpty() && !present.isEmpty()) {
-            // An older snapshot may list segments that retention has removed since.
-            dropMissingBefore(present.get(0));
-        }
-        for (int i = 0; i < state.segments().size(); i++) {
-            if (takeCompacted(i)) {
-                continue;
-            }
-            Segment segment = state.segments().get(i);
-            Path file = SegmentFiles.log(directory, segment.baseOffset());
-            boolean last = segment == state.active();
-            try (FileHandle handle = files.open(file, FileSystem.Access.READ)) {
-                long size = handle.size();
-                if (size < segment.size() || size > segment.size() && !last) {
-                    String reason = "has " + size + " bytes where " + segment.size() + " were made durable";
-                    return damagedIn(segment, new Damage(file, Math.min(size, segment.size()), reason));
-                }
-                if (last && !logFiles.canBeAppendedTo(segment) && spotIn(segment) != null) {
-                    return damagedIn(segment, new Damage(file, size, "its end cannot be read"));
-                }
-                if (last) {
-                    String reason = notes.isEmpty() ? null : CompactedScan.objection(handle, segment, state);
-                    if (reason != null) {
-                        return damagedIn(segment, new Damage(file, 0, reason));
-                    }
-                    segment.restoreIndex(
-                            indexes.restore(handle, segment, state.endOffset()), nowMs);
-                }
-            } catch (NoSuchFileException e) {
-                return damagedIn(segment, new Damage(file, 0, "is missing"));
-            } catch (DamagedLogException e) {
-                return damagedIn(segment, e.damage());
-            }
-        }
-        return null;
-    }
-
-    /** Reads every batch that the snapshot covers; returns null if all are intact. */
-    private Outcome checkBatches() throws IOException {
-        for (Segment segment : state.segments()) {
-            DamagedSpot spot = spotIn(segment);
-            if (spot != null) {
-                Path file = SegmentFiles.log(directory, segment.baseOffset());
-                return damagedIn(segment, new Damage(file, spot.position(), "a batch is corrupt"));
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Takes a segment that compaction has swapped in after the snapshot was written: it is another one than the snapshot says, but
-     * everything that stands in it belongs there, up to where a later one of the snapshot's segments begins.
-     */
-    private boolean takeCompacted(int number) throws IOException {
-        List<Segment> segments = state.segments();
-        Segment segment = segments.get(number);
-        boolean closed = number + 1 < segments.size();
-        if (!closed || !present.contains(segment.baseOffset())) {
-            return false;
-        }
-        boolean nextIsGone = number + 2 < segments.size()
-                && !present.contains(segments.get(number + 1).baseOffset());
-        Path file = SegmentFiles.log(directory, segment.baseOffset());
-        try (FileHandle handle = files.open(file, FileSystem.Access.READ)) {
-            if (handle.size() == segment.size() && !nextIsGone) {
-                return false;
-            }
-            CompactedScan scan = new CompactedScan(handle, segment, state);
-            if (!scan.isGood()) {
-                return false;
-            }
-            scanned += handle.size();
-            state.compacted(number, number + scan.segments(), scan.state());
-            state.transactions().forgetAbortedBelow(scan.lastRemovedAbort() + 1);
-            compactedTo = state.endOffsetOf(number);
-            // A consumer must never get a range whose marker is gone.
-            state.transactions().aborted().invalidate(segment.baseOffset(), compactedTo);
-            return true;
-        }
-    }
-
-    /**
-     * Damage in what the snapshot vouches for: finds where it begins. Null where losses are accepted: then this segment is the first that is
-     * read as if no snapshot knew of it.
-     */
-    private Outcome damagedIn(Segment segment, Damage damage) throws IOException {
-        int number = state.segments().indexOf(segment);
-        if (losses == Losses.ACCEPTED) {
-            notes.add(damage.toString());
-            try {
-                earlier = aborts.snapshotBefore(state, number, ManifestReplay.before(files, directory, state, number));
-            } catch (DamagedLogException e) {
-                long base = SegmentFiles.number(e.damage().file().getFileName().toString(), SegmentFiles.LOG);
-                return damagedIn(state.segments().get(state.segments().startingAt(base)), e.damage());
-            }
-            state = new LogState(Snapshot.decode(earlier));
-            commitMark = state.lastIndex();
-            return null;
-        }
-        DamagedSpot spot = spotIn(segment);
-        return damaged(damage, spot, spot == null ? state.endOffsetOf(number) : spot.offset());
-    }
-
-    /** Where the damage begins in what the snapshot vouches for of a segment, or null if there is none. */
-    private DamagedSpot spotIn(Segment segment) throws IOException {
-        FileRange range = new FileRange(directory, segment.baseOffset(), 0, segment.size(), true);
-        SegmentCheck check = new SegmentCheck(
-                range,
-                segment.baseIndex(),
-                segment.baseOffset(),
-                state.termStarts().list(),
-                commitMark);
-        return check.run(files);
-    }
-
-    private Outcome damaged(Damage damage, DamagedSpot spot, long soundEnd) throws IOException {
-        Remains remains =
-                new Remains(Math.max(state.logStartOffset(), droppedBelow), soundEnd, LogEnd.offset(files, directory));
-        return new Outcome.Damaged(damage, repairable(spot), remains);
-    }
-
-    /** A spot that can be repaired in place, or null: where the log was compacted other replicas hold other bytes. */
-    private DamagedSpot repairable(DamagedSpot spot) {
-        return spot != null && spot.offset() < state.compaction().alteredTo() ? null : spot;
-    }
-
-    private void dropMissingBefore(long firstPresent) {
-        boolean listed = state.segments().stream().anyMatch(segment -> segment.baseOffset() == firstPresent);
-        if (listed) {
-            droppedBelow = firstPresent;
-            if (!state.removeSegmentsBelow(firstPresent).isEmpty() && losses != Losses.ACCEPTED) {
-                // The corrupt snapshot dropped them, so the entries that allowed it are committed.
-                commitMark = Math.max(commitMark, newestSnapshotIndex);
-            }
-        }
+        state = start.state();
+        commitMark = start.commitMark();
+        scanned = start.scannedBytes();
+        notes.addAll(start.notes());
+        return scan();
     }
 
     private Outcome scan() throws IOException {
@@ -342,10 +146,10 @@ public final class Recovery {
     private Outcome scanActive() throws IOException {
         Segment segment = state.active();
         try (FileHandle file = files.open(SegmentFiles.log(directory, segment.baseOffset()), FileSystem.Access.WRITE)) {
-            long start = segment.size();
+            long before = segment.size();
             TailScan scan = new TailScan(file, state, config, nowMs, commitMark, lastStop, aborts, indexes);
             TailScan.Result result = scan.run();
-            scanned += segment.size() - start;
+            scanned += segment.size() - before;
             // What begins within this one was merged into it.
             List<Long> later = present.stream()
                     .filter(base -> base > segment.baseOffset() && base >= state.endOffset())
@@ -387,7 +191,7 @@ public final class Recovery {
 
     private Outcome damagedHere(String reason, DamagedSpot spot) throws IOException {
         Path file = SegmentFiles.log(directory, state.active().baseOffset());
-        return damaged(new Damage(file, state.active().size(), reason), spot, state.endOffset());
+        return start.damaged(new Damage(file, state.active().size(), reason), spot, state.endOffset());
     }
 
     /** The place after all that the state holds. */
@@ -422,16 +226,7 @@ public final class Recovery {
     }
 
     private Outcome finish(FileHandle last, TailScan scan, String cutReason) throws IOException {
-        if (earlier != null) {
-            logFiles.returnToSnapshot(Snapshot.decode(earlier).index(), earlier);
-        }
-        if (isFromOlderSnapshot && losses != Losses.ACCEPTED) {
-            // Only decided transactions are compacted. The replay missed the markers that compaction has removed too.
-            state.transactions().forgetOpenBelow(compactedTo);
-        }
-        if (state.manifest().latest().localStartOffset() < droppedBelow) {
-            state.advanceLogStart(droppedBelow);
-        }
+        start.finish();
         long cut = last.size() - state.active().size();
         if (cut > 0) {
             notes.add("cut " + cut + " bytes off the end (" + cutReason + ")");
@@ -460,7 +255,7 @@ public final class Recovery {
                 && losses != Losses.ACCEPTED
                 && notes.isEmpty()
                 && closed.isEmpty()
-                && compactedTo == 0
+                && !start.foundCompacted()
                 && present.size() == state.segments().size()
                 && names.stream().noneMatch(LogFiles::isLeftover);
     }

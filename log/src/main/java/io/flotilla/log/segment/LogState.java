@@ -34,8 +34,7 @@ public final class LogState {
     private final RaftEntries raftEntries;
     private final TermStarts termStarts;
     private final ProducerState producers;
-    /** The configuration in force before the first index, then those in the log. */
-    private final List<Configuration> configurations;
+    private final Configurations configurations;
     /** Never empty. */
     private final Segments segments = new Segments();
 
@@ -68,7 +67,7 @@ public final class LogState {
         raftEntries = snapshot.raftEntries();
         termStarts = snapshot.termStarts();
         producers = snapshot.producers();
-        configurations = new ArrayList<>(snapshot.configurations());
+        configurations = new Configurations(snapshot.configurations());
         logStartOffset = snapshot.logStartOffset();
         lastIndex = snapshot.index();
         endOffset = snapshot.endOffset();
@@ -80,6 +79,7 @@ public final class LogState {
             segments.begin(state.size() == 0 ? new Segment(state.baseOffset(), state.baseIndex()) : new Segment(state));
         }
         listedIndex = active().baseIndex() - 1;
+        configurations.dropSuperseded(committedIndex, segments);
         loaded = outline();
     }
 
@@ -95,45 +95,6 @@ public final class LogState {
     /** The snapshots on disk are not to be relied on again. */
     public void needsSnapshot() {
         loaded = null;
-    }
-
-    /** What is known about a log just created. */
-    public static Snapshot emptySnapshot(byte[] configuration) {
-        return new Snapshot(
-                0,
-                0,
-                0,
-                List.of(new SegmentState(0, 1, 0, RecordBatch.NO_TIMESTAMP, 0)),
-                new RaftEntries(),
-                new TermStarts(),
-                List.of(new Configuration(0, configuration)),
-                new ProducerState(),
-                CompactionMarks.NONE,
-                Manifest.EMPTY,
-                new MirrorHistory());
-    }
-
-    /**
-     * The state in which a restored log begins: all its records are in the object store.
-     *
-     * @param manifest gives the index, the term and the end offset. The index equals that offset, because no Raft entry precedes it.
-     */
-    public static Snapshot restoredSnapshot(byte[] configuration, long logStartOffset, Manifest manifest) {
-        long end = manifest.endOffset();
-        TermStarts terms = new TermStarts();
-        terms.append(manifest.term(), manifest.index(), end);
-        return new Snapshot(
-                manifest.index(),
-                manifest.term(),
-                logStartOffset,
-                List.of(new SegmentState(end, manifest.index() + 1, 0, RecordBatch.NO_TIMESTAMP, end)),
-                new RaftEntries(),
-                terms,
-                List.of(new Configuration(0, configuration)),
-                new ProducerState(),
-                CompactionMarks.NONE,
-                manifest,
-                new MirrorHistory());
     }
 
     public long logStartOffset() {
@@ -210,7 +171,7 @@ public final class LogState {
         return transactions().aborted().nextAppend(segments.get(number).baseOffset(), end, complete ? 1 : minEntries);
     }
 
-    public List<Configuration> configurations() {
+    public Configurations configurations() {
         return configurations;
     }
 
@@ -225,75 +186,6 @@ public final class LogState {
     /** Offset after the last record of a segment. */
     public long endOffsetOf(int segment) {
         return segment + 1 < segments.size() ? segments.get(segment + 1).baseOffset() : endOffset;
-    }
-
-    /**
-     * Whether a batch belongs into a new segment. A segment without records is never closed, so that base offsets, and with
-     * them file names, stay unique.
-     */
-    public boolean shouldRoll(RecordBatch batch, LogConfig config, long nowMs) {
-        Segment active = active();
-        return active.size() > 0
-                && !batch.isRaftEntry()
-                && (active.size() + batch.sizeInBytes() > config.segmentBytes()
-                        || nowMs - active.firstAppendMs() >= config.segmentMs()
-                        || isMuchYounger(batch, active, config)
-                        || batch.lastOffset() - active.baseOffset() > Integer.MAX_VALUE)
-                && endOffset > active.baseOffset();
-    }
-
-    /** Where days come within minutes, as in a copy: in one segment the old would be kept for as long as the new. */
-    private static boolean isMuchYounger(RecordBatch batch, Segment active, LogConfig config) {
-        return active.firstTimestamp() >= 0 && batch.maxTimestamp() - active.firstTimestamp() >= config.segmentMs();
-    }
-
-    /** Whether the active segment has records, and its first batch came at least this long ago. */
-    public boolean isActiveOlderThan(long ageMs, long nowMs) {
-        return nowMs >= activeReachesAgeMs(ageMs);
-    }
-
-    /** When the active segment's first batch is this old; {@link Deadlines#NEVER} while it has no records. */
-    public long activeReachesAgeMs(long ageMs) {
-        Segment active = active();
-        return endOffset > active.baseOffset() ? Deadlines.after(active.firstAppendMs(), ageMs) : Deadlines.NEVER;
-    }
-
-    /**
-     * The state before the first index: what a follower must have before the entries that are here. Producers that wrote
-     * before it keep what was remembered of them; the others come with the entries.
-     */
-    public Snapshot baseSnapshot() {
-        return snapshotBefore(0, manifest.committed());
-    }
-
-    /** The state as of the last index before a segment. Batches of producers that came later are still in it: encode it to leave them out. */
-    public Snapshot snapshotBefore(int segment, Manifest itsManifest) {
-        long index = segments.get(segment).baseIndex() - 1;
-        long offset = segments.get(segment).baseOffset();
-        ByteBuf copy = Unpooled.buffer();
-        raftEntries.writeTo(copy);
-        termStarts.writeTo(copy);
-        RaftEntries raftEntriesBefore = RaftEntries.readFrom(copy);
-        TermStarts termStartsBefore = TermStarts.readFrom(copy);
-        raftEntriesBefore.truncateFrom(index + 1);
-        termStartsBefore.truncateFrom(index + 1);
-        List<SegmentState> segmentsBefore = new ArrayList<>();
-        segments.subList(0, segment).forEach(closed -> segmentsBefore.add(closed.state()));
-        segmentsBefore.add(new SegmentState(offset, index + 1, 0, RecordBatch.NO_TIMESTAMP, offset));
-        return new Snapshot(
-                index,
-                termStarts.termAt(index),
-                logStartOffset,
-                segmentsBefore,
-                raftEntriesBefore,
-                termStartsBefore,
-                configurations.stream()
-                        .filter(configuration -> configuration.index() <= index)
-                        .toList(),
-                producers,
-                CompactionMarks.NONE,
-                itsManifest,
-                mirror.upTo(index));
     }
 
     /** Begins a new segment at the end of the log. */
@@ -374,19 +266,14 @@ public final class LogState {
      * @param to position after the last; another segment stands there
      */
     public void compacted(int from, int to, SegmentState state) {
-        Segment merged = new Segment(state);
-        merged.appendedAt(segments.subList(from, to).stream()
-                .mapToLong(Segment::newestMs)
-                .max()
-                .orElseThrow());
-        segments.replaceClosed(from, to, merged);
+        segments.replaceClosed(from, to, state);
         listedIndex = Math.min(listedIndex, state.baseIndex() - 1);
         altered(endOffsetOf(from));
     }
 
     private void note(RaftEntryBatch entry, int term) {
         switch (entry.type()) {
-            case VOTERS -> configurations.add(new Configuration(lastIndex, ByteBufUtil.getBytes(entry.value())));
+            case VOTERS -> configurations.append(new Configuration(lastIndex, ByteBufUtil.getBytes(entry.value())));
             case LOG_START -> logStarts.add(new LogStart(lastIndex, entry.logStartOffset()));
             case MANIFEST -> manifest.append(lastIndex, term, ManifestCodec.decode(entry.value()));
             case MIRROR -> note(MirrorCodec.decode(entry.value()));
@@ -433,7 +320,7 @@ public final class LogState {
         termStarts.truncateFrom(index);
         producers.truncateFrom(sequencesFrom);
         transactions().truncateFrom(offset);
-        configurations.removeIf(configuration -> configuration.index() >= index);
+        configurations.truncateFrom(index);
         logStarts.removeIf(start -> start.index() >= index);
         manifest.truncateFrom(index);
         mirror.truncateFrom(index);
@@ -474,13 +361,7 @@ public final class LogState {
 
     /** Frees the indexes of closed segments that cannot change and whose index files are written. */
     public void dropIndexes(long durableIndex) {
-        long settled = Math.min(durableIndex, committedIndex);
-        for (int i = segments.size() - 2; i >= 0 && segments.get(i).index() != null; i--) {
-            // Durable beyond a segment means that it was closed, index files and all, before what came next.
-            if (segments.get(i + 1).baseIndex() <= settled) {
-                segments.get(i).dropIndex();
-            }
-        }
+        segments.dropIndexes(Math.min(durableIndex, committedIndex));
     }
 
     /** Raises the log start offset. Segments below it stay until {@link #removeSegmentsBelow}. */
@@ -494,21 +375,13 @@ public final class LogState {
      * @return those segments, oldest first
      */
     public List<Segment> removeSegmentsBelow(long offset) {
-        int gone = 0;
-        while (gone + 1 < segments.size()
-                && segments.get(gone + 1).baseOffset() <= offset
-                // A segment can end with Raft entries that are not committed though all its records are.
-                && segments.get(gone + 1).baseIndex() - 1 <= committedIndex) {
-            gone++;
-        }
+        int gone = segments.countBelow(offset, committedIndex);
         List<Segment> removed = segments.removeClosed(0, gone);
         if (gone > 0) {
             raftEntries.dropBefore(firstIndex());
             termStarts.dropBefore(firstIndex());
             transactions().forgetAbortedBelow(segments.get(0).baseOffset());
-            while (configurations.size() > 1 && configurations.get(1).index() < firstIndex()) {
-                configurations.remove(0);
-            }
+            configurations.dropBefore(firstIndex());
         }
         return removed;
     }

@@ -13,6 +13,10 @@ public final class Places {
     private long index;
     private long offset;
 
+    // The term at the index, and the next one to look at. A search for each batch would make reads slower with every election.
+    private int term;
+    private int nextTerm;
+
     /**
      * @param index index of the first entry of the first batch to come
      * @param offset base offset of that batch
@@ -29,7 +33,9 @@ public final class Places {
         if (batch.baseOffset() != offset) {
             return "base offset " + batch.baseOffset() + " where " + offset + " belongs";
         }
-        int term = TermStart.termAt(terms, index);
+        while (nextTerm < terms.size() && terms.get(nextTerm).index() <= index) {
+            term = terms.get(nextTerm++).term();
+        }
         if (batch.partitionLeaderEpoch() != term) {
             return "term " + batch.partitionLeaderEpoch() + " where " + term + " belongs";
         }

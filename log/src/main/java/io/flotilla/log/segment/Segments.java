@@ -1,5 +1,6 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.log.snapshot.SegmentState;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,28 @@ public final class Segments extends AbstractList<Segment> {
         return -1;
     }
 
+    /** Frees the indexes of the closed segments that end before a committed and durable index. */
+    void dropIndexes(long settled) {
+        for (int i = list.size() - 2; i >= 0 && list.get(i).index() != null; i--) {
+            // Durable beyond a segment means that it was closed, index files and all, before what came next.
+            if (list.get(i + 1).baseIndex() <= settled) {
+                list.get(i).dropIndex();
+            }
+        }
+    }
+
+    /** How many of the oldest are committed and hold nothing at or above an offset. */
+    int countBelow(long offset, long committedIndex) {
+        int count = 0;
+        while (count + 1 < list.size()
+                && list.get(count + 1).baseOffset() <= offset
+                // A segment can end with Raft entries that are not committed though all its records are.
+                && list.get(count + 1).baseIndex() - 1 <= committedIndex) {
+            count++;
+        }
+        return count;
+    }
+
     /** Closes the active one, if there is any, and goes on with another. */
     void begin(Segment next) {
         if (!list.isEmpty()) {
@@ -81,7 +104,12 @@ public final class Segments extends AbstractList<Segment> {
     }
 
     /** Puts a closed one in the place of others, from one position to before another. */
-    void replaceClosed(int from, int to, Segment segment) {
+    void replaceClosed(int from, int to, SegmentState state) {
+        Segment segment = new Segment(state);
+        segment.appendedAt(list.subList(from, to).stream()
+                .mapToLong(Segment::newestMs)
+                .max()
+                .orElseThrow());
         removeClosed(from, to);
         list.add(from, segment);
         closedBytes += segment.size();

@@ -33,7 +33,7 @@ import java.util.zip.CRC32C;
  * @param index last index it stands for
  * @param term term of the entry at that index
  * @param segments the log's segments then, oldest first; the last was the active one
- * @param configurations those in the log up to the index, and the one in force before the log's first index
+ * @param configurations at least the last of each segment up to the index, and the one in force before the log's first index
  * @param compaction how far compaction has come
  * @param manifest may reflect committed entries after the index, which say where the records before the first segment are
  */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class TailTest {
     @Test
     void aStalledPartitionKeepsItsDurableEntriesOnlyWhileTheDirectoryHasMemoryForThem() {
-        AtomicLong shared = new AtomicLong();
+        TailCache shared = new TailCache();
         Tail tail = new Tail(shared);
         for (long index = 1; index <= 3; index++) {
             tail.add(null, index * 100, Unpooled.wrappedBuffer(new byte[100]), index, index, 1);
@@ -18,24 +18,24 @@ class TailTest {
         tail.trim(2, 0, 0);
         assertThat(tail.firstIndex()).isEqualTo(1);
 
-        shared.addAndGet(Tail.MAX_SHARED_BYTES);
+        shared.setLimit(500);
         tail.trim(2, 0, 0);
         assertThat(tail.firstIndex()).isEqualTo(3);
     }
 
     @Test
     void tinyBatchesReachTheDirectorysLimitBeforeTheyFillTheHeap() {
-        AtomicLong shared = new AtomicLong();
+        TailCache shared = new TailCache();
         Tail tail = new Tail(shared);
         ByteBuf batch = Unpooled.wrappedBuffer(new byte[68]);
         long index = 0;
-        while (shared.get() <= Tail.MAX_SHARED_BYTES) {
+        while (shared.keepsUncommitted()) {
             index++;
             tail.add(null, index * 68, batch.retain(), index, index, 1);
         }
         assertThat(index).as("chunks").isLessThan(500_000);
 
         tail.clear();
-        assertThat(shared).hasValue(0);
+        assertThat(shared.bytes()).isZero();
     }
 }

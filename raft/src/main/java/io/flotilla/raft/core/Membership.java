@@ -1,5 +1,6 @@
 package io.flotilla.raft.core;
 
+import java.util.function.LongPredicate;
 import io.flotilla.raft.quorum.Configuration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,15 @@ final class Membership {
     void compact(long baseIndex) {
         while (history.size() > 1 && history.get(1).index() <= baseIndex) {
             history.remove(0);
+        }
+    }
+
+    /** Forgets each configuration but the first that the test rejects by its index, if a committed one has replaced it. */
+    void retain(LongPredicate isNeeded, long commitIndex) {
+        for (int i = history.size() - 2; i > 0; i--) {
+            if (history.get(i + 1).index() <= commitIndex && !isNeeded.test(history.get(i).index())) {
+                history.remove(i);
+            }
         }
     }
 

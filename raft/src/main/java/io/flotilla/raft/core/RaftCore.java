@@ -1,5 +1,6 @@
 package io.flotilla.raft.core;
 
+import java.util.function.LongPredicate;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
@@ -345,6 +346,11 @@ public final class RaftCore {
     /** The log begins at {@code firstIndex} now; everything before is covered by the newest snapshot. */
     public void compacted(long firstIndex) {
         log.compact(firstIndex);
+    }
+
+    /** Forgets superseded configurations. The test gets their indexes, and must accept each one in force where a snapshot may end. */
+    public void retainConfigurations(LongPredicate isNeeded) {
+        log.retainConfigurations(isNeeded);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.flotilla.raft.core;
 
+import java.util.function.LongPredicate;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.quorum.Configuration;
 import java.util.ArrayList;
@@ -126,6 +127,10 @@ final class RaftLog {
         }
         terms.compact(firstIndex - 1);
         membership.compact(firstIndex - 1);
+    }
+
+    void retainConfigurations(LongPredicate isNeeded) {
+        membership.retain(isNeeded, commitIndex);
     }
 
     /** Replaces the log, which has not changed since the host was asked to install it, by a durable snapshot. */

@@ -1,0 +1,66 @@
+package io.flotilla.log.segment;
+
+import org.jspecify.annotations.NullMarked;
+import java.util.List;
+import java.util.ArrayList;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.ByteBuf;
+import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RaftEntryBatch;
+import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.snapshot.SegmentState;
+import io.flotilla.log.snapshot.CompactionMarks;
+import io.flotilla.log.remote.ManifestState;
+import io.flotilla.log.remote.ManifestCodec;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.producer.Transactions;
+import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.Deadlines;
+import io.flotilla.log.model.Configuration;
+import io.flotilla.log.mirror.MirrorMark;
+import io.flotilla.log.mirror.MirrorHistory;
+import io.flotilla.log.mirror.MirrorCodec;
+import io.flotilla.log.index.TermStarts;
+import io.flotilla.log.index.RaftEntries;
+import io.flotilla.log.index.AbortedTransactions;
+import io.flotilla.log.index.AbortIndex;
+
+/** When a log closes its active segment. */
+@NullMarked
+public final class RollRule {
+    private RollRule() {}
+
+    /**
+     * Whether a batch belongs into a new segment. A segment without records is never closed, so that base offsets, and with
+     * them file names, stay unique.
+     */
+    public static boolean shouldRoll(LogState state, RecordBatch batch, LogConfig config, long nowMs) {
+        Segment active = state.active();
+        return active.size() > 0
+                && !batch.isRaftEntry()
+                && (active.size() + batch.sizeInBytes() > config.segmentBytes()
+                        || nowMs - active.firstAppendMs() >= config.segmentMs()
+                        || isMuchYounger(batch, active, config)
+                        || batch.lastOffset() - active.baseOffset() > Integer.MAX_VALUE)
+                && state.endOffset() > active.baseOffset();
+    }
+
+    /** Where days come within minutes, as in a copy: in one segment the old would be kept for as long as the new. */
+    private static boolean isMuchYounger(RecordBatch batch, Segment active, LogConfig config) {
+        return active.firstTimestamp() >= 0 && batch.maxTimestamp() - active.firstTimestamp() >= config.segmentMs();
+    }
+
+    /** Whether the active segment has records, and its first batch came at least this long ago. */
+    public static boolean isActiveOlderThan(LogState state, long ageMs, long nowMs) {
+        return nowMs >= activeReachesAgeMs(state, ageMs);
+    }
+
+    /** When the active segment's first batch is this old; {@link Deadlines#NEVER} while it has no records. */
+    public static long activeReachesAgeMs(LogState state, long ageMs) {
+        Segment active = state.active();
+        return state.endOffset() > active.baseOffset() ? Deadlines.after(active.firstAppendMs(), ageMs) : Deadlines.NEVER;
+    }
+
+}
