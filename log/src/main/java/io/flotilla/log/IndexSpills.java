@@ -1,8 +1,8 @@
 package io.flotilla.log;
 
-import org.jspecify.annotations.NullMarked;
-import io.flotilla.log.index.SegmentIndex;
 import io.flotilla.log.index.IndexWrite;
+import io.flotilla.log.index.SegmentIndex;
+import org.jspecify.annotations.NullMarked;
 
 /** Moves the older index entries of a log's active segment from the heap to its index files. Used on the log's loop. */
 @NullMarked
@@ -34,7 +34,9 @@ final class IndexSpills {
             isWriting = false;
             isPaused = !isWritten;
             // A seal or a truncation that was queued meanwhile cuts these entries off the files again.
-            if (isWritten && generation == log.generation() && index == log.state().active().index()) {
+            if (isWritten
+                    && generation == log.generation()
+                    && index == log.state().active().index()) {
                 index.spilled(write);
             }
             poll();

@@ -1,9 +1,9 @@
 package io.flotilla.log;
 
-import io.flotilla.log.segment.RollRule;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.read.TailChunk;
 import io.flotilla.log.segment.LogState;
+import io.flotilla.log.segment.RollRule;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;

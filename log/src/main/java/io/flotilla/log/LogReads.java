@@ -307,7 +307,9 @@ final class LogReads {
 
     /** Where in a segment the largest timestamp below an offset may be: not before its last time entry there. */
     private long startBelow(SegmentIndex index, long limitOffset) {
-        return index == null || index.baseOffset() < log.logStartOffset() ? 0 : index.positionBeforeTime(Long.MAX_VALUE, limitOffset);
+        return index == null || index.baseOffset() < log.logStartOffset()
+                ? 0
+                : index.positionBeforeTime(Long.MAX_VALUE, limitOffset);
     }
 
     /** A look through files, in the background. */

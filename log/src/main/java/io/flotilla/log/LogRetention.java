@@ -1,9 +1,9 @@
 package io.flotilla.log;
 
-import io.flotilla.log.segment.RollRule;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.segment.LogState;
+import io.flotilla.log.segment.RollRule;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.write.LogWriter;
 import java.util.List;

@@ -1,17 +1,16 @@
 package io.flotilla.log;
 
-import io.flotilla.log.read.TailCache;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
 import io.flotilla.log.model.GroupId;
+import io.flotilla.log.read.TailCache;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.log.write.OpenSegments;
 import io.flotilla.log.write.WriteProgress;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;

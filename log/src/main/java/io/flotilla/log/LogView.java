@@ -1,6 +1,5 @@
 package io.flotilla.log;
 
-import io.flotilla.log.segment.LogHeap;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.mirror.MirrorHistory;
@@ -12,6 +11,7 @@ import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.segment.LogHeap;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.Selection;

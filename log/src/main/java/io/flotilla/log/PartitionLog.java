@@ -2,7 +2,6 @@ package io.flotilla.log;
 
 import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.log.flush.Priority;
-import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.LogConfig;
@@ -17,6 +16,7 @@ import io.flotilla.log.read.Tail;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.log.write.WriteProgress;
@@ -207,9 +207,7 @@ public final class PartitionLog extends LogView {
         List<Segment> removed = state().truncateFrom(index, store.rules().forgetSequencesFrom(index));
         tail.truncateFrom(index);
         disk().truncated(index - 1);
-        writer.steps()
-                .truncate(
-                        removed, state().active());
+        writer.steps().truncate(removed, state().active());
         writer.steps().reportDone(disk().generation(), lastIndex(), lastTerm());
         snapshots.truncatedFrom(index, state());
         writer.kick();

@@ -1,29 +1,30 @@
 package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import io.flotilla.log.fs.FileSystem;
+
 import io.flotilla.log.fs.FileHandle;
-import java.util.Random;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.zip.CRC32C;
-import java.util.Collections;
-import io.flotilla.wire.record.Compression;
-import io.flotilla.log.model.ReadResult;
-import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.WrappedFileHandle;
 import io.flotilla.log.fs.WrappedFileSystem;
-import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.index.IndexFiles;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.record.Compression;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The index of a long active segment takes little heap, and old records are still found with few reads. */
 class ActiveIndexTest {
@@ -184,8 +185,11 @@ class ActiveIndexTest {
             ReadResult.Batches read = fixture.fetch(offset, end, 1);
             assertThat(read.bytes().getLong(read.bytes().readerIndex())).isEqualTo(offset);
             read.bytes().release();
-            assertThat(fixture.await(fixture.log.findByTimestamp(timestamp, end)).offset())
-                    .isEqualTo(timestamps.stream().takeWhile(time -> time < timestamp).count());
+            assertThat(fixture.await(fixture.log.findByTimestamp(timestamp, end))
+                            .offset())
+                    .isEqualTo(timestamps.stream()
+                            .takeWhile(time -> time < timestamp)
+                            .count());
             assertThat(fixture.await(fixture.log.findMaxTimestamp(offset + 1L)).timestamp())
                     .isEqualTo(Collections.max(timestamps.subList(0, offset + 1)));
             assertThat(readBytes).as("bytes read for offset %d", offset).isLessThan(maxReadBytes);

@@ -158,6 +158,7 @@ public final class BrokerParts {
                 environment.scheduler(),
                 environment.clock(),
                 environment.allocator(),
+                environment.memory(),
                 peers,
                 leaders,
                 new ReplicaMetrics(metrics),

@@ -9,6 +9,9 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.logdir.ReplicaMoves;
+import io.flotilla.broker.memory.Lease;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.dir.LogDirectory;
@@ -30,6 +33,8 @@ public final class LogDirComponent implements Component {
     private final Executor blocking;
     private final ReplicaMoves moves;
     private final PeriodicTask upkeep;
+    private final MemoryPool cachePool;
+    private final Lease cached;
 
     public LogDirComponent(BrokerParts parts) {
         this.parts = parts;
@@ -41,6 +46,8 @@ public final class LogDirComponent implements Component {
                 blocking,
                 parts.environment().clock(),
                 () -> parts.layers(parts.metadata().image()).value(BalanceProperties.ALTER_LOG_DIRS_RATE));
+        this.cachePool = parts.memory().pool(Pool.LOG_CACHES);
+        this.cached = cachePool.lease(0);
         this.upkeep = PeriodicTask.every(parts.metadataLoop(), UPKEEP_INTERVAL_MS, this::upkeep);
         Metrics metrics = parts.metrics();
         metrics.gauge("flotilla_log_directories_failed", "Log directories that take no more writes")
@@ -94,6 +101,19 @@ public final class LogDirComponent implements Component {
         long minFreeBytes = parts.config().get(StorageProperties.MIN_FREE_BYTES);
         int formatVersion = parts.metadata().image().features().formatVersion();
         directories.startUpkeep(minFreeBytes, formatVersion);
+        sizeCaches();
+    }
+
+    /** Divides the pool among the directories. Other pools count the batches that are not written yet. */
+    private void sizeCaches() {
+        long bytes = 0;
+        for (LogDirectory directory : directories.opened()) {
+            directory
+                    .cache()
+                    .setLimit(cachePool.limitBytes() / directories.opened().size());
+            bytes += Math.max(0, directory.cache().bytes() - directory.queuedBytes());
+        }
+        cached.resize(bytes);
     }
 
     @Override

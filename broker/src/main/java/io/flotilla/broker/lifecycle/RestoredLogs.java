@@ -1,6 +1,5 @@
 package io.flotilla.broker.lifecycle;
 
-import io.flotilla.log.segment.Snapshots;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.tier.backup.Backups;
@@ -9,7 +8,7 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
-import io.flotilla.log.segment.LogState;
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.quorum.Configuration;
 import io.netty.buffer.ByteBuf;

@@ -12,7 +12,6 @@ public enum Pool {
             HEAP, 32, 192, "New transactional ids wait. Shorten transactional.id.expiration.ms, or add heap."),
     PRODUCERS(HEAP, 16, 128, "Idle producers expire early. Shorten producer.id.expiration.ms, or add heap."),
     REPLICAS(HEAP, 16, 208, "Add brokers or heap."),
-    LOG_CACHES(HEAP, 16, 32, "Reads load indexes from disk more often. Add heap."),
     CLEANER(HEAP, 8, 64, "Compaction takes more passes. Add heap."),
     REMOTE_READS(HEAP, 0, 64, "Reads of tiered records take turns. Raise remote.storage.read.buffer.bytes."),
     SCHEMAS(HEAP, 0, 128, "The registry refuses new schemas. Delete some, or raise schema.registry.max.total.bytes."),
@@ -24,6 +23,7 @@ public enum Pool {
     PARTIAL_REQUESTS(DIRECT, 32, 224, "The broker closes the connection with the oldest partly sent request."),
     LARGE_REQUESTS(DIRECT, 16, 128, "The broker closes connections that send more requests with long lists."),
     LOGINS(DIRECT, 16, 64, "The broker closes the oldest connections that have not authenticated."),
+    LOG_CACHES(DIRECT, 16, 64, "Consumers at the end of a log read from its file."),
     RESPONSES(DIRECT, 48, 192, "The broker throttles fetches, and closes connections that do not read."),
     /** Entries that followers have received and not yet written. A leader's unwritten entries are {@link #REQUESTS}. */
     REPLICATION(DIRECT, 64, 128, "Leaders send to this broker more slowly. Look for a slow disk.");

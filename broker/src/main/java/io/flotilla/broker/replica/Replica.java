@@ -65,6 +65,10 @@ public final class Replica extends ReplicaView {
     /** Null unless it rests. Only {@link ReplicaUpkeep} writes it. */
     ReplicaUpkeep.Rest rest;
 
+    // What the upkeep has added to the memory pools for this replica.
+    long countedBytes;
+    long countedProducerBytes;
+
     /** A bit for each {@link Duty} for which it is enlisted. */
     private int duties;
 
@@ -288,6 +292,7 @@ public final class Replica extends ReplicaView {
      */
     long tick(long nowMs) {
         log.tick(nowMs);
+        group.core().retainConfigurations(index -> index > log.committedIndex() || log.hasConfiguration(index));
         sizeBytes = log.sizeInBytes();
         deletion.rollExpired(nowMs);
         updateDuties();

@@ -2,6 +2,9 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.upkeep.Duty;
@@ -18,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -32,17 +36,21 @@ final class ReplicaUpkeep {
     /** Bounds how long a replica reports an old size after a change that it does not hear of, such as a repair. */
     private static final long MAX_REST_MS = 3_600_000;
 
+    /** The heap of an empty replica with its Raft group and its partition's metadata, as measured. */
+    private static final int REPLICA_BYTES = 7 << 10;
+
     /**
      * A resting replica.
      *
      * @param dueMs by the wall clock, like all deadlines of a log
      * @param number orders equal deadlines
-     * @param producers how many its log remembered when it began to rest
      */
-    record Rest(Replica replica, long dueMs, long number, int producers) {}
+    record Rest(Replica replica, long dueMs, long number) {}
 
     private final EventLoop loop;
     private final Clock clock;
+    private final MemoryPool replicaPool;
+    private final MemoryPool producerPool;
     private final ProducerLimit producerLimit;
     private final Map<Duty, Map<PartitionId, Replica>> duties = new EnumMap<>(Duty.class);
 
@@ -51,16 +59,15 @@ final class ReplicaUpkeep {
     private final NavigableSet<Rest> resting =
             new TreeSet<>(Comparator.comparingLong(Rest::dueMs).thenComparingLong(Rest::number));
 
-    /** The sum of {@link Rest#producers}. */
-    private long restingProducers;
-
     private long lastMs = Long.MIN_VALUE;
     private boolean passing;
     private long visits;
 
-    ReplicaUpkeep(EventLoop loop, Clock clock, ProducerLimit producerLimit) {
+    ReplicaUpkeep(EventLoop loop, Clock clock, MemoryPlan memory, ProducerLimit producerLimit) {
         this.loop = loop;
         this.clock = clock;
+        this.replicaPool = memory.pool(Pool.REPLICAS);
+        this.producerPool = memory.pool(Pool.PRODUCERS);
         this.producerLimit = producerLimit;
         for (Duty duty : Duty.values()) {
             duties.put(duty, new ConcurrentHashMap<>());
@@ -69,11 +76,13 @@ final class ReplicaUpkeep {
 
     void add(Replica replica) {
         awake.add(replica);
+        count(replica);
     }
 
     void remove(Replica replica) {
         wake(replica);
         awake.remove(replica);
+        count(replica, 0, 0);
         duties.values().forEach(enlisted -> enlisted.remove(replica.id(), replica));
     }
 
@@ -83,7 +92,6 @@ final class ReplicaUpkeep {
         if (rest != null) {
             replica.rest = null;
             resting.remove(rest);
-            restingProducers -= rest.producers();
             awake.add(replica);
         }
     }
@@ -116,7 +124,7 @@ final class ReplicaUpkeep {
             passing = true;
             visitDue(this::tick, () -> {
                 passing = false;
-                limitProducers();
+                producerLimit.enforce();
             });
         }
     }
@@ -147,23 +155,38 @@ final class ReplicaUpkeep {
         long nowMs = clock.millis();
         lastMs = Math.max(lastMs, nowMs);
         long dueMs = Math.min(replica.tick(nowMs), nowMs + MAX_REST_MS);
+        count(replica);
         if (dueMs > nowMs && awake.remove(replica)) {
-            Rest rest = new Rest(replica, dueMs, visits, producers(replica));
+            Rest rest = new Rest(replica, dueMs, visits);
             replica.rest = rest;
             resting.add(rest);
-            restingProducers += rest.producers();
         }
     }
 
-    private void limitProducers() {
-        long awakeProducers = awake.stream().mapToLong(ReplicaUpkeep::producers).sum();
-        if (producerLimit.isExceededBy(restingProducers + awakeProducers)) {
-            List.copyOf(resting).stream().filter(rest -> rest.producers() > 0).forEach(rest -> wake(rest.replica()));
-            producerLimit.enforce(awake.stream().map(Replica::log).toList(), clock.millis());
-        }
+    /** Makes every log forget the producers that were idle for this long. */
+    void expireProducers(long idleMs) {
+        long nowMs = clock.millis();
+        Stream.concat(awake.stream(), resting.stream().map(Rest::replica))
+                .filter(replica -> replica.countedProducerBytes > 0)
+                .toList()
+                .forEach(replica -> {
+                    replica.log().retention().forgetProducers(nowMs, idleMs);
+                    count(replica);
+                });
     }
 
-    private static int producers(Replica replica) {
-        return replica.log().producers().size();
+    /** Updates the memory pools. A pass does this for each replica that has changed, which keeps it off the produce path. */
+    private void count(Replica replica) {
+        count(
+                replica,
+                REPLICA_BYTES + replica.log().heapBytes(),
+                replica.log().producers().heapBytes());
+    }
+
+    private void count(Replica replica, long bytes, long producerBytes) {
+        replicaPool.add(bytes - replica.countedBytes);
+        producerPool.add(producerBytes - replica.countedProducerBytes);
+        replica.countedBytes = bytes;
+        replica.countedProducerBytes = producerBytes;
     }
 }

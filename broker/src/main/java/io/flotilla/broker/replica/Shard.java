@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.replica.produce.ProducerLimit;
@@ -84,7 +85,6 @@ public final class Shard {
     }
 
     /**
-     * @param mostProducers idempotent producers that its logs may remember in all
      * @param lost told that frames to a node were lost
      */
     Shard(
@@ -94,7 +94,8 @@ public final class Shard {
             ByteBufAllocator allocator,
             PeerTransport transport,
             LeaderSink leaders,
-            long mostProducers,
+            MemoryPlan memory,
+            ProducerLimit producerLimit,
             ReplicaMetrics metrics,
             @Nullable RemoteReads remoteReads,
             LogBursts logBursts,
@@ -107,7 +108,7 @@ public final class Shard {
         this.remoteReads = remoteReads;
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
-        this.upkeep = new ReplicaUpkeep(loop, clock, new ProducerLimit(mostProducers, logThrottle));
+        this.upkeep = new ReplicaUpkeep(loop, clock, memory, producerLimit);
         this.host =
                 new GroupHost(nodeId, new Outbox(transport, loop, allocator, lost), loop, allocator, clock::nanoTime);
     }

@@ -6,6 +6,8 @@ import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.model.PartitionId;
@@ -92,6 +94,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
             Scheduler scheduler,
             Clock clock,
             ByteBufAllocator allocator,
+            MemoryPlan memory,
             Peers peers,
             Leaders leaders,
             ReplicaMetrics metrics,
@@ -110,7 +113,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         this.monitor = new NodeMonitor(incarnation, timeoutMs, transport, allocator, this);
         this.announcer = new LeaderAnnouncer(
                 nodeId, leaders, new Outbox(transport, monitorLoop, allocator, this::framesLost), monitorLoop);
-        long mostProducers = ProducerLimit.ofHeap() / scheduler.loops();
+        ProducerLimit producerLimit =
+                new ProducerLimit(memory.pool(Pool.PRODUCERS), this::expireProducers, logThrottle);
         for (int i = 0; i < scheduler.loops(); i++) {
             shards.add(new Shard(
                     nodeId,
@@ -119,12 +123,19 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     allocator,
                     new Transport(peers, i),
                     announcer,
-                    mostProducers,
+                    memory,
+                    producerLimit,
                     metrics,
                     remoteReads,
                     logBursts,
                     this::framesLost));
         }
+    }
+
+    private CompletableFuture<Void> expireProducers(long idleMs) {
+        return CompletableFuture.allOf(shards.stream()
+                .map(shard -> CompletableFuture.runAsync(() -> shard.upkeep().expireProducers(idleMs), shard.loop()))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Empty on a broker without an object store. */

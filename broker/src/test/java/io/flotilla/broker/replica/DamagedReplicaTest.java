@@ -1,14 +1,13 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.log.segment.Snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.ReadResult;
-import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.wire.message.RangeChecksumResponse;
@@ -77,8 +76,7 @@ class DamagedReplicaTest extends RecoveryFixture {
         SmallFiles.replace(
                 files,
                 SegmentFiles.snapshot(LOG, 0),
-                ByteBuffer.wrap(
-                        Snapshots.empty(ByteBufUtil.getBytes(none)).encode()));
+                ByteBuffer.wrap(Snapshots.empty(ByteBufUtil.getBytes(none)).encode()));
         cluster.start(follower);
         cluster.await(() -> cluster.replica(follower) != null
                 && cluster.replica(follower).group().core().configuration().isVoter(follower));

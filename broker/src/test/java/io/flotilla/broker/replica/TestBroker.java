@@ -22,6 +22,7 @@ import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.Leaders;
@@ -92,6 +93,7 @@ public final class TestBroker {
     private ReplicaMoves moves;
     private long moveRate = Long.MAX_VALUE;
     private Shards shards;
+    public MemoryPlan plan;
     private Replicas replicas;
     private Leaders leaders;
     private PeerCopies copies;
@@ -222,6 +224,7 @@ public final class TestBroker {
         Peers peers = links.join(id, incarnation);
         leaders = new Leaders();
         Metrics metrics = new Metrics();
+        plan = MemoryPlan.fixed(loop::nanoTime);
         shards = new Shards(
                 id,
                 incarnation,
@@ -230,6 +233,7 @@ public final class TestBroker {
                 new OneLoop(loop, disk),
                 loop,
                 memory,
+                plan,
                 peers,
                 leaders,
                 new ReplicaMetrics(metrics),

@@ -152,8 +152,7 @@ final class CompactedFile implements Closeable {
                 written,
                 hasRecords ? index.maxTimestamp() : LONG_AGO,
                 index.maxTimestampOffset());
-        return new CompactedSegment(
-                path, replaced, state, IndexFiles.seal(index, written));
+        return new CompactedSegment(path, replaced, state, IndexFiles.seal(index, written));
     }
 
     @Override

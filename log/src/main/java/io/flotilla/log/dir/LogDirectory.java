@@ -1,6 +1,5 @@
 package io.flotilla.log.dir;
 
-import io.flotilla.log.read.TailCache;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.PacedRemovals;
 import io.flotilla.log.flush.BackgroundPace;
@@ -14,6 +13,7 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.read.TailCache;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.flotilla.log.index;
 
 import io.flotilla.log.fs.FileHandle;
-import java.nio.ByteBuffer;
 import java.io.IOException;
-import org.jspecify.annotations.NullMarked;
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
 
 /** The length and the CRC-32C of a file's first bytes. They let a writer checksum the whole file without reading it back. */
 @NullMarked

@@ -1,10 +1,9 @@
 package io.flotilla.log.index;
 
-import java.util.function.Predicate;
 import io.flotilla.log.fs.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
+import java.util.function.Predicate;
 
 /**
  * The sparse indexes of a segment as files, in Kafka's formats, so that its tools can print them:
@@ -51,7 +50,11 @@ public final class IndexFiles {
             times.putLong(index.timeAt(i)).putInt(index.timeRelativeOffset(i));
         }
         return new IndexWrite(
-                index.baseOffset(), index.spilledOffsets().bytes(), offsets.flip(), index.spilledTimes().bytes(), times.flip());
+                index.baseOffset(),
+                index.spilledOffsets().bytes(),
+                offsets.flip(),
+                index.spilledTimes().bytes(),
+                times.flip());
     }
 
     private static long crc(SegmentIndex index, IndexWrite unspilled, long segmentSize) {
@@ -75,7 +78,8 @@ public final class IndexFiles {
 
     /** Like {@link #load(FileHandle, FileHandle, long, long)}, but an index of up to {@code maxEntries} comes to the heap whole. */
     public static SegmentIndex load(
-            FileHandle offsetFile, FileHandle timeFile, long baseOffset, long segmentSize, int maxEntries) throws IOException {
+            FileHandle offsetFile, FileHandle timeFile, long baseOffset, long segmentSize, int maxEntries)
+            throws IOException {
         long offsetBytes = offsetFile.size();
         long timeBytes = timeFile.size() - TIME_ENTRY;
         if (offsetBytes % OFFSET_ENTRY != 0 || Math.max(offsetBytes, timeBytes) > segmentSize || !isSealed(timeFile)) {
@@ -101,7 +105,8 @@ public final class IndexFiles {
      * @return null if the files are sealed, since those may hold entries that were never committed
      */
     public static SegmentIndex loadUnsealed(
-            FileHandle offsetFile, FileHandle timeFile, long baseOffset, long endOffset, long maxTimestamp) throws IOException {
+            FileHandle offsetFile, FileHandle timeFile, long baseOffset, long endOffset, long maxTimestamp)
+            throws IOException {
         if (isSealed(timeFile)) {
             return null;
         }
@@ -119,7 +124,8 @@ public final class IndexFiles {
     }
 
     /** The length of the first entries whose two fields both rise, and stay below their limits. */
-    private static long risingBytes(FileHandle file, int entryBytes, long keyLimit, long valueLimit) throws IOException {
+    private static long risingBytes(FileHandle file, int entryBytes, long keyLimit, long valueLimit)
+            throws IOException {
         long end = file.size() / entryBytes * entryBytes;
         ByteBuffer piece = ByteBuffer.allocate(0);
         long lastKey = -1;
@@ -140,12 +146,17 @@ public final class IndexFiles {
     }
 
     private static SegmentIndex loadPrefix(
-            FileHandle offsetFile, long offsetBytes, FileHandle timeFile, long timeBytes, long baseOffset, int maxEntries)
+            FileHandle offsetFile,
+            long offsetBytes,
+            FileHandle timeFile,
+            long timeBytes,
+            long baseOffset,
+            int maxEntries)
             throws IOException {
         long offsetsFrom = offsetBytes / OFFSET_ENTRY > maxEntries ? offsetBytes - OFFSET_ENTRY : 0;
         long timesFrom = timeBytes / TIME_ENTRY > maxEntries ? timeBytes - TIME_ENTRY : 0;
-        SegmentIndex index =
-                new SegmentIndex(baseOffset, FilePrefix.read(offsetFile, offsetsFrom), FilePrefix.read(timeFile, timesFrom));
+        SegmentIndex index = new SegmentIndex(
+                baseOffset, FilePrefix.read(offsetFile, offsetsFrom), FilePrefix.read(timeFile, timesFrom));
         ByteBuffer offsets = read(offsetFile, offsetsFrom, offsetBytes - offsetsFrom);
         while (offsets.hasRemaining()) {
             index.addOffset(offsets.getInt(), offsets.getInt());
@@ -165,7 +176,10 @@ public final class IndexFiles {
      */
     public static long floor(FileHandle offsetFile, long baseOffset, long offset) throws IOException {
         ByteBuffer found = last(
-                offsetFile, OFFSET_ENTRY, offsetFile.size(), entry -> baseOffset + Integer.toUnsignedLong(entry.getInt(0)) < offset);
+                offsetFile,
+                OFFSET_ENTRY,
+                offsetFile.size(),
+                entry -> baseOffset + Integer.toUnsignedLong(entry.getInt(0)) < offset);
         return found == null ? -1 : found.getLong();
     }
 
@@ -173,15 +187,20 @@ public final class IndexFiles {
     public record TimeEntry(long timestamp, long offset) {}
 
     /** The last entry of a {@code .timeindex} file up to a timestamp and below an offset, or null. Check it against the segment. */
-    public static TimeEntry floorOfTime(FileHandle timeFile, long baseOffset, long timestamp, long limitOffset) throws IOException {
+    public static TimeEntry floorOfTime(FileHandle timeFile, long baseOffset, long timestamp, long limitOffset)
+            throws IOException {
         long end = timeFile.size() - (isSealed(timeFile) ? TIME_ENTRY : 0);
         ByteBuffer found = last(
-                timeFile, TIME_ENTRY, end, entry -> entry.getLong(0) <= timestamp && baseOffset + entry.getInt(Long.BYTES) < limitOffset);
+                timeFile,
+                TIME_ENTRY,
+                end,
+                entry -> entry.getLong(0) <= timestamp && baseOffset + entry.getInt(Long.BYTES) < limitOffset);
         return found == null ? null : new TimeEntry(found.getLong(), baseOffset + found.getInt());
     }
 
     /** Finds the last entry that passes a test, which all before it pass too; or null. */
-    private static ByteBuffer last(FileHandle file, int entryBytes, long end, Predicate<ByteBuffer> test) throws IOException {
+    private static ByteBuffer last(FileHandle file, int entryBytes, long end, Predicate<ByteBuffer> test)
+            throws IOException {
         long low = 0;
         long high = end / entryBytes;
         ByteBuffer found = null;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
  * repeated. Nobody changes or consumes the buffers.
  */
 @NullMarked
-public record IndexWrite(long baseOffset, long offsetsPosition, ByteBuffer offsets, long timesPosition, ByteBuffer times) {
+public record IndexWrite(
+        long baseOffset, long offsetsPosition, ByteBuffer offsets, long timesPosition, ByteBuffer times) {
     /** Whether it keeps nothing of the files. */
     public boolean replacesFiles() {
         return offsetsPosition == 0 && timesPosition == 0;

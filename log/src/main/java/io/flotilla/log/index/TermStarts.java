@@ -1,12 +1,11 @@
 package io.flotilla.log.index;
 
+import io.netty.buffer.ByteBuf;
+import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
-import java.util.AbstractList;
-import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Where each term begins in a log; Kafka calls it the leader epoch cache (KIP-101). Terms and indexes rise strictly,
@@ -51,7 +50,10 @@ public final class TermStarts {
         Packed copy(int from, int to) {
             int end = to + (to - from) / 8 + 2;
             return new Packed(
-                    Arrays.copyOfRange(terms, from, end), Arrays.copyOfRange(indexes, from, end), Arrays.copyOfRange(offsets, from, end), to - from);
+                    Arrays.copyOfRange(terms, from, end),
+                    Arrays.copyOfRange(indexes, from, end),
+                    Arrays.copyOfRange(offsets, from, end),
+                    to - from);
         }
     }
 

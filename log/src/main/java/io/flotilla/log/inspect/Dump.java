@@ -270,9 +270,10 @@ public final class Dump {
             long time = in.getLong();
             int offset = in.getInt();
             boolean isSeal = offset == 0 && !in.hasRemaining() && in.position() > IndexFiles.TIME_ENTRY;
-            out.accept(isSeal
-                    ? new Fact("time-index-end").with("crc", "%08x".formatted(time))
-                    : new Fact("time-index").withTime("timestamp", time).with("lastOffset", base + offset));
+            out.accept(
+                    isSeal
+                            ? new Fact("time-index-end").with("crc", "%08x".formatted(time))
+                            : new Fact("time-index").withTime("timestamp", time).with("lastOffset", base + offset));
         }
         checkRest(in);
     }

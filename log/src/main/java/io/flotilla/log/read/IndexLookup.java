@@ -1,17 +1,16 @@
 package io.flotilla.log.read;
 
-import io.flotilla.log.index.IndexFiles.TimeEntry;
-import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.index.IndexFiles;
+import io.flotilla.log.index.IndexFiles.TimeEntry;
+import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.index.SegmentIndex;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
-import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.RecordBatch;
 import java.io.IOException;
@@ -63,12 +62,14 @@ public final class IndexLookup {
     long positionBeforeTime(FileHandle segment, FileRange range, long timestamp, long limitOffset) throws IOException {
         if (range.closed()) {
             SegmentIndex loaded = loadFiles(range);
-            int position = (loaded != null ? loaded : rebuild(segment, range)).positionBeforeTime(timestamp, limitOffset);
+            int position =
+                    (loaded != null ? loaded : rebuild(segment, range)).positionBeforeTime(timestamp, limitOffset);
             if (position != SegmentIndex.IN_FILES) {
                 return position;
             }
         }
-        try (FileHandle times = files.open(SegmentFiles.timeIndex(range.directory(), range.baseOffset()), FileSystem.Access.READ)) {
+        try (FileHandle times =
+                files.open(SegmentFiles.timeIndex(range.directory(), range.baseOffset()), FileSystem.Access.READ)) {
             TimeEntry entry = IndexFiles.floorOfTime(times, range.baseOffset(), timestamp, limitOffset);
             // The entry's batch may lie after the range, in the part that the log also holds in memory.
             FileRange whole = new FileRange(range.directory(), range.baseOffset(), 0, segment.size(), false);
@@ -85,7 +86,9 @@ public final class IndexLookup {
         BatchHeaders headers = new BatchHeaders(segment, position, range.end());
         while (headers.next() && headers.batch().baseOffset() <= entry.offset()) {
             RecordBatch batch = headers.batch();
-            if (!batch.isRaftEntry() && batch.lastOffset() == entry.offset() && batch.latestTimestamp() == entry.timestamp()) {
+            if (!batch.isRaftEntry()
+                    && batch.lastOffset() == entry.offset()
+                    && batch.latestTimestamp() == entry.timestamp()) {
                 return position;
             }
         }
@@ -108,9 +111,7 @@ public final class IndexLookup {
         IndexWrite sealed = IndexFiles.seal(index, range.end());
         try {
             write(SegmentFiles.index(range.directory(), range.baseOffset()), sealed.offsets());
-            write(
-                    SegmentFiles.timeIndex(range.directory(), range.baseOffset()),
-                    sealed.times());
+            write(SegmentFiles.timeIndex(range.directory(), range.baseOffset()), sealed.times());
             LOG.info("Rebuilt the indexes of {}", range.file());
         } catch (IOException e) {
             // Whoever reads now has them; the next one makes them again. It says nothing about the segment.

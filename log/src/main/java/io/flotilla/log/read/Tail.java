@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The end of a log, in memory: everything that is not durable yet, and some of what came before it, for readers that keep up.

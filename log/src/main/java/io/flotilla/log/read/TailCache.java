@@ -1,7 +1,7 @@
 package io.flotilla.log.read;
 
-import org.jspecify.annotations.NullMarked;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
 
 /** Counts and limits the batches that the {@link Tail}s of one log directory hold in direct memory. Thread-safe. */
 @NullMarked

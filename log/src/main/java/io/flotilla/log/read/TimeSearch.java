@@ -3,7 +3,6 @@ package io.flotilla.log.read;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
-import io.flotilla.log.index.SegmentIndex;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.RecordPosition;
@@ -149,7 +148,9 @@ public final class TimeSearch {
 
     private boolean walk(FileRange range, Scope scope, long timestamp, Visitor visitor) throws ShortageException {
         try (FileHandle file = files.open(range.file(), FileSystem.Access.READ_SHARED)) {
-            long start = range.start() == FileRange.UNKNOWN ? lookup.positionBeforeTime(file, range, timestamp, scope.limitOffset()) : range.start();
+            long start = range.start() == FileRange.UNKNOWN
+                    ? lookup.positionBeforeTime(file, range, timestamp, scope.limitOffset())
+                    : range.start();
             BatchHeaders headers = new BatchHeaders(file, start, range.end());
             // What an index names ends before all that may be wanted: it only tells where the next one belongs.
             long expected = start == 0 ? range.baseOffset() : UNKNOWN_OFFSET;

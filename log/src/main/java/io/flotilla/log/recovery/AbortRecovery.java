@@ -1,6 +1,5 @@
 package io.flotilla.log.recovery;
 
-import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.AbortFile;
@@ -12,6 +11,7 @@ import io.flotilla.log.producer.Transactions;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,22 +1,22 @@
 package io.flotilla.log.recovery;
 
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.FileHandle;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.io.IOException;
-import org.jspecify.annotations.NullMarked;
-import io.flotilla.log.model.DamagedLogException;
-import io.flotilla.log.model.Damage;
-import io.flotilla.log.segment.BatchHeaders;
-import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.segment.Segment;
-import io.flotilla.log.segment.LogFiles;
-import io.flotilla.log.segment.IndexWriter;
-import io.flotilla.log.index.SegmentIndex;
+import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.index.IndexFiles;
 import io.flotilla.log.index.IndexWrite;
+import io.flotilla.log.index.SegmentIndex;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.segment.BatchHeaders;
+import io.flotilla.log.segment.IndexWriter;
+import io.flotilla.log.segment.LogFiles;
+import io.flotilla.log.segment.Segment;
+import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.record.RecordBatch;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
 
 /** What {@link Recovery} does for the indexes of segments, with as little of them on the heap as a running log has. Blocking. */
 @NullMarked
@@ -64,7 +64,8 @@ final class IndexRecovery {
         BatchHeaders headers = new BatchHeaders(file, 0, segment.size());
         addRest(index, headers);
         if (headers.problem() != null) {
-            throw new DamagedLogException(new Damage(SegmentFiles.log(directory, base), headers.position(), headers.problem()));
+            throw new DamagedLogException(
+                    new Damage(SegmentFiles.log(directory, base), headers.position(), headers.problem()));
         }
         return index;
     }

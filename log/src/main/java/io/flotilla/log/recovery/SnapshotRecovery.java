@@ -1,39 +1,31 @@
 package io.flotilla.log.recovery;
 
-import io.flotilla.log.segment.Snapshots;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import io.flotilla.log.recovery.Recovery.Outcome;
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.nio.file.NoSuchFileException;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import io.netty.buffer.Unpooled;
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.log.snapshot.Snapshot;
-import io.flotilla.log.snapshot.InvalidSnapshotException;
-import io.flotilla.log.segment.SegmentFiles;
-import io.flotilla.log.segment.SegmentCheck;
-import io.flotilla.log.segment.Segment;
-import io.flotilla.log.segment.Quarantine;
-import io.flotilla.log.segment.LogState;
-import io.flotilla.log.segment.LogFiles;
-import io.flotilla.log.segment.FileRange;
-import io.flotilla.log.read.IndexLookup;
-import io.flotilla.log.model.Remains;
-import io.flotilla.log.model.Losses;
-import io.flotilla.log.model.LogConfig;
-import io.flotilla.log.model.DamagedSpot;
-import io.flotilla.log.model.DamagedLogException;
-import io.flotilla.log.model.Damage;
-import io.flotilla.log.meta.LastStop;
-import io.flotilla.log.inspect.LogEnd;
-import io.flotilla.log.fs.ShortageException;
-import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.compact.CompactedScan;
+import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.inspect.LogEnd;
+import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.model.DamagedSpot;
+import io.flotilla.log.model.Losses;
+import io.flotilla.log.model.Remains;
+import io.flotilla.log.recovery.Recovery.Outcome;
+import io.flotilla.log.segment.FileRange;
+import io.flotilla.log.segment.LogFiles;
+import io.flotilla.log.segment.LogState;
+import io.flotilla.log.segment.Segment;
+import io.flotilla.log.segment.SegmentCheck;
+import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.log.segment.Snapshots;
+import io.flotilla.log.snapshot.InvalidSnapshotException;
+import io.flotilla.log.snapshot.Snapshot;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The first half of {@link Recovery}: finds the newest snapshot that matches the segment files. Blocking; used once. */
 @NullMarked
@@ -71,7 +63,15 @@ final class SnapshotRecovery {
     /** Retention or tiered storage has dropped the segments below this offset since the snapshot was written. */
     private long droppedBelow;
 
-    SnapshotRecovery(FileSystem files, LogFiles logFiles, List<String> names, long commitMark, long nowMs, Losses losses, AbortRecovery aborts, IndexRecovery indexes) {
+    SnapshotRecovery(
+            FileSystem files,
+            LogFiles logFiles,
+            List<String> names,
+            long commitMark,
+            long nowMs,
+            Losses losses,
+            AbortRecovery aborts,
+            IndexRecovery indexes) {
         this.files = files;
         this.logFiles = logFiles;
         this.directory = logFiles.directory();
@@ -85,7 +85,8 @@ final class SnapshotRecovery {
     }
 
     /** Returns the corruption that keeps the log from opening, or null if the replay can begin at {@link #state}. */
-    @Nullable Outcome run(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
+    @Nullable
+    Outcome run(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
         List<Snapshot> snapshots = snapshots(initialConfiguration, isCheckedInFull);
         isFromOlderSnapshot = !notes.isEmpty();
         if (snapshots.isEmpty()) {
@@ -208,8 +209,7 @@ final class SnapshotRecovery {
                     if (reason != null) {
                         return damagedIn(segment, new Damage(file, 0, reason));
                     }
-                    segment.restoreIndex(
-                            indexes.restore(handle, segment, state.endOffset()), nowMs);
+                    segment.restoreIndex(indexes.restore(handle, segment, state.endOffset()), nowMs);
                 }
             } catch (NoSuchFileException e) {
                 return damagedIn(segment, new Damage(file, 0, "is missing"));
@@ -320,5 +320,4 @@ final class SnapshotRecovery {
             }
         }
     }
-
 }

@@ -49,7 +49,8 @@ final class TailScan {
             long nowMs,
             long commitMark,
             LastStop lastStop,
-            AbortRecovery aborts, IndexRecovery indexes)
+            AbortRecovery aborts,
+            IndexRecovery indexes)
             throws IOException {
         this.file = file;
         this.state = state;

@@ -2,7 +2,6 @@ package io.flotilla.log.segment;
 
 import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.snapshot.SegmentState;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,8 +13,7 @@ import java.util.List;
  * @param state the segment it will be
  * @param indexes content of its index files
  */
-public record CompactedSegment(
-        Path file, List<Long> replaced, SegmentState state, IndexWrite indexes) {
+public record CompactedSegment(Path file, List<Long> replaced, SegmentState state, IndexWrite indexes) {
     public CompactedSegment {
         replaced = List.copyOf(replaced);
     }

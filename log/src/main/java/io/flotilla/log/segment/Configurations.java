@@ -1,10 +1,10 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.log.model.Configuration;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import java.util.AbstractList;
-import io.flotilla.log.model.Configuration;
 
 /**
  * The group configurations of a log that can still matter, by index. The first is in force before the log's first entry. Not
@@ -54,7 +54,9 @@ public final class Configurations extends AbstractList<Configuration> {
         int before = list.size();
         for (int i = before - 2; i > 0; i--) {
             long next = list.get(i + 1).index();
-            if (next <= commitMark && segments.get(segments.holding(next)).baseIndex() <= list.get(i).index()) {
+            if (next <= commitMark
+                    && segments.get(segments.holding(next)).baseIndex()
+                            <= list.get(i).index()) {
                 list.remove(i);
             }
         }

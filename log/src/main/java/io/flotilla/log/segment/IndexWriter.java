@@ -1,13 +1,13 @@
 package io.flotilla.log.segment;
 
-import io.flotilla.log.fs.ShortageException;
-import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.FileHandle;
-import java.nio.file.Path;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import org.jspecify.annotations.NullMarked;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.IndexWrite;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
 
 /** Changes the index files in a partition's directory. They can be rebuilt, so it rarely syncs. Blocking; one thread at a time. */
 @NullMarked
@@ -51,7 +51,8 @@ public final class IndexWriter {
                 delete(base);
             }
             if (!replaceEnd(SegmentFiles.index(directory, base), write.offsetsPosition(), write.offsets(), syncs)
-                    || !replaceEnd(SegmentFiles.timeIndex(directory, base), write.timesPosition(), write.times(), syncs)) {
+                    || !replaceEnd(
+                            SegmentFiles.timeIndex(directory, base), write.timesPosition(), write.times(), syncs)) {
                 // A reader rebuilds them once the segment is closed, and so does the next start.
                 delete(base);
             }

@@ -5,7 +5,6 @@ import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.log.index.IndexFiles;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.LogId;

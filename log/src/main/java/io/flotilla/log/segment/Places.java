@@ -13,7 +13,8 @@ public final class Places {
     private long index;
     private long offset;
 
-    // The term at the index, and the next one to look at. A search for each batch would make reads slower with every election.
+    // The term at the index, and the next one to look at. A search for each batch would make reads slower with every
+    // election.
     private int term;
     private int nextTerm;
 

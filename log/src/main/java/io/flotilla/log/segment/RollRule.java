@@ -1,31 +1,9 @@
 package io.flotilla.log.segment;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import java.util.ArrayList;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.ByteBuf;
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.RaftEntryBatch;
-import io.flotilla.log.snapshot.Snapshot;
-import io.flotilla.log.snapshot.SegmentState;
-import io.flotilla.log.snapshot.CompactionMarks;
-import io.flotilla.log.remote.ManifestState;
-import io.flotilla.log.remote.ManifestCodec;
-import io.flotilla.log.remote.Manifest;
-import io.flotilla.log.producer.Transactions;
-import io.flotilla.log.producer.ProducerState;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Deadlines;
-import io.flotilla.log.model.Configuration;
-import io.flotilla.log.mirror.MirrorMark;
-import io.flotilla.log.mirror.MirrorHistory;
-import io.flotilla.log.mirror.MirrorCodec;
-import io.flotilla.log.index.TermStarts;
-import io.flotilla.log.index.RaftEntries;
-import io.flotilla.log.index.AbortedTransactions;
-import io.flotilla.log.index.AbortIndex;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.wire.record.RecordBatch;
+import org.jspecify.annotations.NullMarked;
 
 /** When a log closes its active segment. */
 @NullMarked
@@ -60,7 +38,8 @@ public final class RollRule {
     /** When the active segment's first batch is this old; {@link Deadlines#NEVER} while it has no records. */
     public static long activeReachesAgeMs(LogState state, long ageMs) {
         Segment active = state.active();
-        return state.endOffset() > active.baseOffset() ? Deadlines.after(active.firstAppendMs(), ageMs) : Deadlines.NEVER;
+        return state.endOffset() > active.baseOffset()
+                ? Deadlines.after(active.firstAppendMs(), ageMs)
+                : Deadlines.NEVER;
     }
-
 }

@@ -1,31 +1,20 @@
 package io.flotilla.log.segment;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import java.util.ArrayList;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.ByteBuf;
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.RaftEntryBatch;
-import io.flotilla.log.snapshot.Snapshot;
-import io.flotilla.log.snapshot.SegmentState;
-import io.flotilla.log.snapshot.CompactionMarks;
-import io.flotilla.log.remote.ManifestState;
-import io.flotilla.log.remote.ManifestCodec;
-import io.flotilla.log.remote.Manifest;
-import io.flotilla.log.producer.Transactions;
-import io.flotilla.log.producer.ProducerState;
-import io.flotilla.log.model.LogConfig;
-import io.flotilla.log.model.Deadlines;
-import io.flotilla.log.model.Configuration;
-import io.flotilla.log.mirror.MirrorMark;
-import io.flotilla.log.mirror.MirrorHistory;
-import io.flotilla.log.mirror.MirrorCodec;
-import io.flotilla.log.index.TermStarts;
 import io.flotilla.log.index.RaftEntries;
-import io.flotilla.log.index.AbortedTransactions;
-import io.flotilla.log.index.AbortIndex;
+import io.flotilla.log.index.TermStarts;
+import io.flotilla.log.mirror.MirrorHistory;
+import io.flotilla.log.model.Configuration;
+import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.snapshot.CompactionMarks;
+import io.flotilla.log.snapshot.SegmentState;
+import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.wire.record.RecordBatch;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** Makes the snapshots that a log can begin with: a new log, a restored one, a copy, or one that is cut back. */
 @NullMarked
@@ -109,5 +98,4 @@ public final class Snapshots {
                 itsManifest,
                 state.mirror().upTo(index));
     }
-
 }

@@ -1,8 +1,8 @@
 package io.flotilla.log.write;
 
-import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.index.IndexFiles;
+import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.segment.CompactedSegment;
@@ -12,7 +12,6 @@ import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.SegmentPatch;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;

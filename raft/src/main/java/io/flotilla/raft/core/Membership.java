@@ -1,9 +1,9 @@
 package io.flotilla.raft.core;
 
-import java.util.function.LongPredicate;
 import io.flotilla.raft.quorum.Configuration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * The configurations in the log. The last one is in force as soon as it is appended, committed or not (Raft section 6), and
@@ -68,7 +68,8 @@ final class Membership {
     /** Forgets each configuration but the first that the test rejects by its index, if a committed one has replaced it. */
     void retain(LongPredicate isNeeded, long commitIndex) {
         for (int i = history.size() - 2; i > 0; i--) {
-            if (history.get(i + 1).index() <= commitIndex && !isNeeded.test(history.get(i).index())) {
+            if (history.get(i + 1).index() <= commitIndex
+                    && !isNeeded.test(history.get(i).index())) {
                 history.remove(i);
             }
         }

@@ -1,12 +1,12 @@
 package io.flotilla.raft.core;
 
-import java.util.function.LongPredicate;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
 /**

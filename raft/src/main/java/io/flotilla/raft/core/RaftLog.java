@@ -1,10 +1,10 @@
 package io.flotilla.raft.core;
 
-import java.util.function.LongPredicate;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.quorum.Configuration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * What the core knows of the log without holding it: where it begins and ends, the term of each index, how far it is durable

@@ -155,7 +155,7 @@ public final class LogProperties {
             .changeable()
             .doc(
                     "A partition forgets a producer that wrote nothing for this long, in milliseconds; sooner where producers would take"
-                            + " more than a quarter of the heap, at some 200 bytes for each in each partition.");
+                            + " more than their memory pool, at 170 to 470 bytes for each in each partition.");
 
     private LogProperties() {}
 }

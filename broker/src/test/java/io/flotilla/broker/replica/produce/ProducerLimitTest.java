@@ -2,7 +2,8 @@ package io.flotilla.broker.replica.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.log.PartitionLog;
@@ -39,16 +40,19 @@ class ProducerLimitTest {
         cluster.produce("busy", busyLeader, Batches.of(4, 0, 0, "new"));
 
         PartitionLog quiet = cluster.replica(leader).log();
-        PartitionLog busy = cluster.replica("busy", busyLeader).log();
-        enforce(4, quiet, busy);
+        PartitionLog busy = cluster.replica("busy", leader).log();
+        MemoryPool pool = cluster.broker(leader).plan.pool(Pool.PRODUCERS);
+        cluster.loop.advance(6_000);
+        long all = pool.usedBytes();
+        pool.setLimit(all);
+        cluster.loop.advance(6_000);
         assertThat(quiet.producers().size() + busy.producers().size()).isEqualTo(4);
-        enforce(3, quiet, busy);
+        pool.setLimit(all - 1);
+        cluster.loop.advance(6_000);
         assertThat(ids(quiet)).containsExactly(3L);
         assertThat(ids(busy)).containsExactly(4L);
-    }
-
-    private void enforce(long most, PartitionLog... logs) {
-        new ProducerLimit(most, new LogThrottle(cluster.loop)).enforce(List.of(logs), cluster.loop.millis());
+        assertThat(pool.usedBytes()).isEqualTo(all / 2);
+        assertThat(pool.isRefusing()).isTrue();
     }
 
     private static List<Long> ids(PartitionLog log) {
