@@ -50,6 +50,9 @@ final class PendingSnapshots {
 
     /** Has the last one written whose index is committed; it stands for those before it. */
     void writeCommitted(long committedIndex, LogWriter writer) {
+        if (queue.isEmpty()) {
+            return;
+        }
         Pending last = null;
         List<Long> dropped = new ArrayList<>();
         while (!queue.isEmpty() && queue.peek().index() <= committedIndex) {

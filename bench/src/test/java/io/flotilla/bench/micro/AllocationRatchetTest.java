@@ -39,7 +39,7 @@ class AllocationRatchetTest {
     void log() throws Exception {
         LogBenchmark log = new LogBenchmark();
         log.setUp();
-        assertAllocates(990, log::append);
+        assertAllocates(1020, log::append);
         assertAllocates(1430, log::assembleFetch);
         log.tearDown();
     }

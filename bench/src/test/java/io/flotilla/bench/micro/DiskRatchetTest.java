@@ -42,7 +42,9 @@ class DiskRatchetTest {
         assertThat(log.durable()).isEqualTo(log.log().lastIndex());
         long pieces = bytes() / (4 << 20) + 1;
         assertThat(files.syncs()).as("one per 4 MB").isLessThanOrEqualTo(pieces);
-        assertThat(files.writes()).as("one per sync").isLessThanOrEqualTo(pieces);
+        assertThat(files.writes())
+                .as("one per sync, and two spills to both index files")
+                .isLessThanOrEqualTo(pieces + 4);
     }
 
     @Test

@@ -12,10 +12,11 @@ public final class SegmentIndex {
     /** The answer of a lookup whose entry was spilled. */
     public static final int IN_FILES = -1;
 
-    /** A spill is due once this many offset entries are committed. With their time entries they take 5 KiB. */
-    static final int SPILL_ENTRIES = 256;
+    /** The arrays of a busy log keep this length, which makes 5 KiB. Only a backlog of uncommitted batches grows them further. */
+    private static final int CAPACITY = 256;
 
-    private static final int SPARE_SLOTS = 8;
+    /** A spill is due once this many offset entries are committed. The other slots are for the batches in flight. */
+    static final int SPILL_ENTRIES = 224;
 
     private final long baseOffset;
 
@@ -82,8 +83,8 @@ public final class SegmentIndex {
             return;
         }
         if (timesSize == times.length) {
-            times = Arrays.copyOf(times, grown(timesSize));
-            timeOffsets = Arrays.copyOf(timeOffsets, grown(timesSize));
+            times = Arrays.copyOf(times, timesSize * 2);
+            timeOffsets = Arrays.copyOf(timeOffsets, timesSize * 2);
         }
         times[timesSize] = maxTimestamp;
         timeOffsets[timesSize++] = (int) (maxTimestampOffset - baseOffset);
@@ -156,16 +157,23 @@ public final class SegmentIndex {
     /** Frees the entries of the last {@link #spill}, which the files hold now. */
     public void spilled(IndexWrite write) {
         int count = write.offsets().remaining() / IndexFiles.OFFSET_ENTRY;
-        offsets = Arrays.copyOfRange(offsets, count, size + SPARE_SLOTS);
-        positions = Arrays.copyOfRange(positions, count, size + SPARE_SLOTS);
         size -= count;
+        System.arraycopy(offsets, count, offsets, 0, size);
+        System.arraycopy(positions, count, positions, 0, size);
         spilledOffsets = spilledOffsets.plus(write.offsets());
 
         int timesCount = write.times().remaining() / IndexFiles.TIME_ENTRY;
-        times = Arrays.copyOfRange(times, timesCount, timesSize + SPARE_SLOTS);
-        timeOffsets = Arrays.copyOfRange(timeOffsets, timesCount, timesSize + SPARE_SLOTS);
         timesSize -= timesCount;
+        System.arraycopy(times, timesCount, times, 0, timesSize);
+        System.arraycopy(timeOffsets, timesCount, timeOffsets, 0, timesSize);
         spilledTimes = spilledTimes.plus(write.times());
+
+        if (offsets.length > CAPACITY && Math.max(size, timesSize) <= CAPACITY) {
+            offsets = Arrays.copyOf(offsets, CAPACITY);
+            positions = Arrays.copyOf(positions, CAPACITY);
+            times = Arrays.copyOf(times, CAPACITY);
+            timeOffsets = Arrays.copyOf(timeOffsets, CAPACITY);
+        }
     }
 
     /** Bytes of heap that the entries take. */
@@ -179,11 +187,6 @@ public final class SegmentIndex {
 
     FilePrefix spilledTimes() {
         return spilledTimes;
-    }
-
-    /** The next power of two, so that the arrays do not outgrow {@link #SPILL_ENTRIES} before the entries do. */
-    private static int grown(int length) {
-        return Integer.highestOneBit(length) * 2;
     }
 
     public long timeAt(int slot) {
@@ -224,8 +227,8 @@ public final class SegmentIndex {
 
     void addOffset(int relativeOffset, int position) {
         if (size == offsets.length) {
-            offsets = Arrays.copyOf(offsets, grown(size));
-            positions = Arrays.copyOf(positions, grown(size));
+            offsets = Arrays.copyOf(offsets, size * 2);
+            positions = Arrays.copyOf(positions, size * 2);
         }
         offsets[size] = relativeOffset;
         positions[size++] = position;
