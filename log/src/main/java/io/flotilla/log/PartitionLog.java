@@ -119,11 +119,6 @@ public final class PartitionLog extends LogView {
         return writer.queuedBytes();
     }
 
-    /** Whether more may be appended that can as well come later: not while much waits for a disk that gets nothing done. */
-    public boolean hasRoom() {
-        return store.flusher().hasRoom();
-    }
-
     /**
      * Reads like {@link #fetchToSend} for a {@code read_committed} consumer: the batches come with their aborted transactions. While a
      * corrupt file of those is rebuilt, the result is {@link ReadResult.Unavailable}.

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.wire.record.Compression;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -55,31 +54,6 @@ class SyncsTest {
         assertThat(writes[0]).isEqualTo(1);
         assertThat(syncs[0]).isEqualTo(1);
         assertThat(fixture.durable).containsExactly(100L);
-        fixture.close();
-    }
-
-    @Test
-    void noMoreIsToBeTakenInWhileMuchWaitsForADiskThatGetsNothingDone() throws IOException {
-        fixture.config = new LogConfig(2 << 20, 1000, 100, 0, false, 60_000, 100, 300);
-        fixture.open();
-        fixture.directory.watch();
-        ByteBuf batch = Batches.zeros(1 << 20);
-        fixture.log.append(batch.retainedDuplicate(), 1, 0);
-        fixture.tasks.runLoop();
-        fixture.directory.watch();
-        assertThat(fixture.log.hasRoom()).as("there is little").isTrue();
-        for (int i = 0; i < 128; i++) {
-            fixture.log.append(batch.retainedDuplicate(), 1, 0);
-        }
-        assertThat(fixture.log.hasRoom()).isFalse();
-        fixture.tasks.runAll();
-        for (int i = 0; i < 128; i++) {
-            fixture.log.append(batch.retainedDuplicate(), 1, 0);
-        }
-        fixture.tasks.runLoop();
-        fixture.directory.watch();
-        assertThat(fixture.log.hasRoom()).as("the disk is only busy").isTrue();
-        batch.release();
         fixture.close();
     }
 }

@@ -187,6 +187,7 @@ public final class BrokerParts {
                         nodeId,
                         config.get(BrokerProperties.RAFT_LEASE_MS),
                         config.get(BrokerProperties.NUM_IO_THREADS),
+                        directories.opened().size(),
                         shards,
                         environment,
                         assignments,

@@ -6,6 +6,8 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.membership.Assignments;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
@@ -27,6 +29,7 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.RaftOptions;
 import io.flotilla.raft.core.TermStart;
 import io.flotilla.raft.host.GroupId;
+import io.flotilla.raft.host.IntakeBudget;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.quorum.Configuration;
@@ -35,8 +38,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +72,8 @@ public final class ReplicaOpener {
 
     private final int nodeId;
     private final long leaseMs;
+    private final int directoryCount;
+    private final Map<Path, IntakeBudget> intakeBudgets = new ConcurrentHashMap<>();
     private final Shards shards;
     private final Environment environment;
     private final Assignments assignments;
@@ -84,6 +92,7 @@ public final class ReplicaOpener {
             int nodeId,
             long leaseMs,
             int threads,
+            int directoryCount,
             Shards shards,
             Environment environment,
             Assignments assignments,
@@ -91,6 +100,7 @@ public final class ReplicaOpener {
             Rules rules) {
         this.nodeId = nodeId;
         this.leaseMs = leaseMs;
+        this.directoryCount = directoryCount;
         this.shards = shards;
         this.environment = environment;
         this.assignments = assignments;
@@ -242,7 +252,14 @@ public final class ReplicaOpener {
         Replica replica = new Replica(
                 id, logId.directoryName(), shard, log, directory, config, assignments, peers, rules.serving());
         ReplicaStorage storage = new ReplicaStorage(
-                nodeId, log, directory.journal(), shard, replica::stop, replica::replaced, replica::damaged);
+                nodeId,
+                log,
+                directory.journal(),
+                intakeBudget(directory),
+                shard,
+                replica::stop,
+                replica::replaced,
+                replica::damaged);
         RaftCore core = new RaftCore(
                 new RaftOptions(
                         nodeId,
@@ -265,6 +282,14 @@ public final class ReplicaOpener {
         replica.start(group, storage, listeners);
         group.start();
         return replica;
+    }
+
+    /** Each log directory has its own part, so that a slow disk cannot take the memory of the others. */
+    private IntakeBudget intakeBudget(LogDirectory directory) {
+        return intakeBudgets.computeIfAbsent(directory.path(), path -> {
+            MemoryPool pool = environment.memory().pool(Pool.REPLICATION);
+            return new IntakeBudget(() -> rules.serving().followerBytes(pool.limitBytes() / directoryCount), pool::add);
+        });
     }
 
     /** See {@link FoundLogs}. */

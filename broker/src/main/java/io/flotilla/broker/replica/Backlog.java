@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Batches that wait, in order, while a leader holds as much unsynced or uncommitted data as it may. Their requests stay unanswered, so
+ * Batches that wait, in order, while a leader holds as much unsynced or uncommitted data as it may, or hands over. Their requests stay unanswered, so
  * their connections stop reading and the producers slow down; the limits on requests therefore bound this queue. Only a stalled partition
  * refuses batches, because its producers would otherwise keep the request memory of all other partitions. Lives on the replica's loop.
  */
@@ -194,7 +194,9 @@ final class Backlog {
     /** Behind a slow disk each partition may still have one write under way, so the load of the others cannot starve it. */
     private boolean isFull() {
         boolean waitsForDisk = replica.directory().isBehind() && log.durableIndex() < log.lastIndex();
-        return waitsForDisk || replica.group().core().isFull();
+        return waitsForDisk
+                || replica.group().core().isFull()
+                || replica.group().core().isTransferring();
     }
 
     private void drain() {

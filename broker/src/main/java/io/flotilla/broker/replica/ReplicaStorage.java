@@ -12,6 +12,7 @@ import io.flotilla.log.remote.ManifestCodec;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
 import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.host.GroupStorage;
+import io.flotilla.raft.host.IntakeBudget;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
@@ -43,6 +44,7 @@ public final class ReplicaStorage implements GroupStorage {
     private final int nodeId;
     private final PartitionLog log;
     private final HardStateJournal journal;
+    private final IntakeBudget intakeBudget;
     private final EventLoop loop;
     private final Clock clock;
     private final ByteBufAllocator allocator;
@@ -65,6 +67,7 @@ public final class ReplicaStorage implements GroupStorage {
             int nodeId,
             PartitionLog log,
             HardStateJournal journal,
+            IntakeBudget intakeBudget,
             Shard shard,
             Consumer<Throwable> failed,
             Runnable installed,
@@ -72,6 +75,7 @@ public final class ReplicaStorage implements GroupStorage {
         this.nodeId = nodeId;
         this.log = log;
         this.journal = journal;
+        this.intakeBudget = intakeBudget;
         this.loop = shard.loop();
         this.clock = shard.clock();
         this.allocator = shard.allocator();
@@ -146,8 +150,13 @@ public final class ReplicaStorage implements GroupStorage {
     }
 
     @Override
-    public boolean hasRoom() {
-        return log.hasRoom();
+    public IntakeBudget intakeBudget() {
+        return intakeBudget;
+    }
+
+    @Override
+    public void setCatchingUp(boolean catchingUp) {
+        log.setCatchingUp(catchingUp);
     }
 
     @Override

@@ -61,4 +61,9 @@ public class ServingRules {
     public ShareStateStore shareStore(ShareStateStore store) {
         return store;
     }
+
+    /** The followers on one disk hold no more received entries than the memory plan gives them. */
+    public long followerBytes(long plannedBytes) {
+        return plannedBytes;
+    }
 }

@@ -18,9 +18,10 @@ import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.loop.TaskBatch;
+import io.flotilla.log.rate.RateLimiter;
+import io.flotilla.raft.host.CopyRate;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.GroupId;
-import io.flotilla.raft.host.LearnerThrottle;
 import io.flotilla.raft.host.NodeMonitor;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
@@ -50,6 +51,9 @@ import org.slf4j.LoggerFactory;
 public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liveness {
     private static final Logger LOG = LoggerFactory.getLogger(Shards.class);
 
+    /** A paused shard resumes only at a tick, and may make up for the time that it lost by that. */
+    private static final long COPY_BURST_MS = 2L * Shard.TICK_MS;
+
     private final int nodeId;
     private final Clock clock;
     private final long heartbeatMs;
@@ -65,6 +69,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final @Nullable RemoteReads remoteReads;
     private final ReplicaMetrics metrics;
     private long lastBeatMs;
+    private long copyBytesPerSecond = Long.MAX_VALUE;
 
     /** The links as the users of one lane see them. */
     private record Transport(Peers peers, int lane) implements PeerTransport {
@@ -223,14 +228,15 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         return shards.stream().mapToLong(shard -> shard.upkeep().visits()).sum();
     }
 
-    /** Limits what this broker sends in all, per second, to new replicas that copy a log; shards have equal shares. */
-    public void limitCopying(long bytesPerSecond) {
-        boolean unlimited = bytesPerSecond == Long.MAX_VALUE;
-        long perTick = unlimited
-                ? LearnerThrottle.UNLIMITED
-                : Math.max(1, bytesPerSecond / shards.size() * Shard.TICK_MS / 1000);
-        shards.forEach(shard ->
-                shard.loop().execute(() -> shard.host().learnerThrottle().limit(perTick)));
+    /** Limits what this broker sends in all, per second, to new replicas that copy a log. */
+    public synchronized void limitCopying(long bytesPerSecond) {
+        if (bytesPerSecond != copyBytesPerSecond) {
+            copyBytesPerSecond = bytesPerSecond;
+            // A new bucket, so that debts at a low rate do not outlast it.
+            RateLimiter bucket = new RateLimiter(() -> (double) bytesPerSecond, COPY_BURST_MS, clock::nanoTime);
+            CopyRate rate = new CopyRate(bytesPerSecond, bucket::record);
+            shards.forEach(shard -> shard.loop().execute(() -> shard.host().limitCopying(rate)));
+        }
     }
 
     private Shard shardOf(GroupId id) {

@@ -93,6 +93,19 @@ class BacklogTest {
     }
 
     @Test
+    void aTransferThatFailsRefusesNoBatch() {
+        int target = leader % 3 + 1;
+        cluster.awaitEqualReplicas();
+        cluster.broker(target).holdDisk();
+        assertStoredInOrder(sendMany(replica, 1, 10), 0);
+        cluster.loop.execute(() -> replica.group().transferLeadership(target));
+        List<CompletableFuture<ProduceResult>> answers = sendMany(replica, 3, 10);
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        assertStoredInOrder(answers, 1);
+        cluster.letCommit();
+    }
+
+    @Test
     void aCoordinatorWaitsForTheLeadersDiskAndKnowsItsOffsets() {
         cluster.broker(leader).holdDisk();
         assertStoredInOrder(sendMany(replica, FULL, KIBIBYTE), 0);

@@ -134,20 +134,19 @@ class IdempotentProducersTest {
     }
 
     @Test
-    void aNewProducersFirstBatchIsNotOvertakenWhenItIsRefusedOnceMore() {
+    void aNewProducersFirstBatchIsNotOvertakenDuringATransferThatFails() {
         assertSentBack(Batches.of(7, 0, 1, "b"));
         int term = cluster.replica(leader).term();
         cluster.loseMessages(follower, true);
         cluster.loop.execute(() -> cluster.replica(leader).group().transferLeadership(follower));
-        assertSentBack(Batches.of(7, 0, 0, "a"));
+        CompletableFuture<ProduceResult> first = cluster.send(leader, Batches.of(7, 0, 0, "a"));
+        assertStored(cluster.produce(leader, Batches.of(7, 0, 1, "b")), 1);
+        assertStored(first.join(), 0);
         cluster.loseMessages(follower, false);
         cluster.awaitElections();
         assertThat(cluster.replica(leader).term())
                 .as("the lead was not taken over")
                 .isEqualTo(term);
-
-        assertSentBack(Batches.of(7, 0, 1, "b"));
-        assertStored(cluster.produce(leader, Batches.of(7, 0, 0, "a")), 0);
     }
 
     /** It is sent back, then refused for the full disk, and so on: its next batch must not find room before it. */

@@ -3,6 +3,7 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.host.GroupStorage;
+import io.flotilla.raft.host.IntakeBudget;
 import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ class ReplicaStorageTest {
                 leader,
                 replica.log(),
                 replica.directory().journal(),
+                new IntakeBudget(() -> 1, bytes -> {}),
                 cluster.broker(leader).shards().shardOf(replica.id()),
                 failures::add,
                 () -> {},

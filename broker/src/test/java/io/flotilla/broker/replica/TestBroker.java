@@ -240,7 +240,8 @@ public final class TestBroker {
                 objectStore == null ? null : objectStore.reads(1 << 20, metrics));
         peers.listen(shards);
         copies = new PeerCopies(id, peers, () -> List.of(1, 2, 3), metrics.damageFound, metrics.damageRepaired);
-        ReplicaOpener opener = new ReplicaOpener(id, 0, 16, shards, environment, assignments, copies, rules);
+        ReplicaOpener opener = new ReplicaOpener(
+                id, 0, 16, directories.opened().size(), shards, environment, assignments, copies, rules);
         SortedMap<String, String> nothing = Collections.emptySortedMap();
         ConfigLayers layers = new ConfigLayers(nothing, nothing, nothing);
         replicas = new Replicas(

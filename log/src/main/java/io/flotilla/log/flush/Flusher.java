@@ -140,11 +140,6 @@ public final class Flusher {
         queuedBytes.addAndGet(change);
     }
 
-    /** Whether logs may take in more that can as well come later: not while much waits for a disk that gets nothing done. */
-    public boolean hasRoom() {
-        return queuedBytes.get() <= MOST_QUEUED_BYTES || hangs.idleSeconds() == 0 && !isStalled();
-    }
-
     /** Whether so much waits to be written that leaders should slow their producers down. */
     public boolean isBehind() {
         return queuedBytes.get() > MOST_QUEUED_BYTES;

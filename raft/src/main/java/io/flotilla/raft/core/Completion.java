@@ -5,7 +5,7 @@ import io.flotilla.raft.message.LogEndResponse;
 
 /**
  * Makes a replica complete again that may lack entries it had acknowledged ({@link DurableState#incomplete}). It takes part as any other,
- * but its vote alone says nothing about what is committed: see {@link Election#record}.
+ * but its vote alone says nothing about what is committed: see {@link Poll#record}.
  *
  * <p>The leader's log has everything that such an acknowledgement can have helped to commit: what was committed before its term
  * (Raft 5.4), and in its term what it has sent itself. So the replica asks where that log ends, and lacks nothing that counts once it

@@ -2,9 +2,7 @@ package io.flotilla.raft.core;
 
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
-import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
-import io.flotilla.raft.quorum.Quorum;
 import io.flotilla.raft.quorum.VoteResult;
 import java.util.random.RandomGenerator;
 
@@ -19,16 +17,26 @@ final class Election {
     /** How many times longer than usual votes are waited for at most. */
     private static final int MOST_PATIENCE = 8;
 
+    /** A longer sync, in election timeouts, was a stall and says nothing about the other voters' disks. */
+    private static final int MAX_SYNC_TIMEOUTS = 8;
+
     private final Replica replica;
     private final Lease lease;
     private final RandomGenerator random;
     private int elapsedTicks;
     private int timeoutTicks;
-    private NodeSet granted = NodeSet.EMPTY;
-    private NodeSet refused = NodeSet.EMPTY;
 
-    /** Those of whoever answered that may lack entries they had acknowledged. */
-    private NodeSet incomplete = NodeSet.EMPTY;
+    /** The ticks that this replica has waited for its own term and vote to be synced, since the timer started. */
+    private int syncTicks;
+
+    /** The latest poll, of votes or pre-votes; null unless this replica stands. */
+    private Poll poll;
+
+    /**
+     * The poll of votes in this term, or null. It stays open while the candidate asks for the next term's pre-votes, so a slow voter can
+     * still elect it. It closes when the replica leads or follows, before its log can change.
+     */
+    private Poll votes;
 
     /**
      * How many times longer than usual votes are waited for. Where messages take longer than an election timeout each poll would end before
@@ -50,6 +58,7 @@ final class Election {
     void restartTimer() {
         int base = replica.options.electionTimeoutTicks();
         elapsedTicks = 0;
+        syncTicks = 0;
         timeoutTicks = base + random.nextInt(base);
         isNeeded = false;
     }
@@ -77,19 +86,27 @@ final class Election {
             elapsedTicks = 0;
             return false;
         }
-        boolean isOver = ++elapsedTicks >= timeoutTicks;
+        if (!replica.outbox.isPersisted(replica.hardState())) {
+            // Its requests or its vote have not left yet, so nobody is late.
+            syncTicks = Math.min(syncTicks + 1, MAX_SYNC_TIMEOUTS * replica.options.electionTimeoutTicks());
+            return false;
+        }
+        boolean isOver = ++elapsedTicks >= timeoutTicks + ticksForOtherSyncs();
         if (isOver) {
             patience = isAwaitingVotes() ? Math.min(2 * patience, MOST_PATIENCE) : 1;
         }
         return isOver;
     }
 
+    /** Other voters probably sync as slowly as this one, and may have to finish another sync first. */
+    private int ticksForOtherSyncs() {
+        boolean othersMaySync = poll == null ? !isNeeded : poll.awaitsAnswers();
+        return othersMaySync ? 2 * syncTicks : 0;
+    }
+
     /** True if this candidate has not heard from all whom it can reach. */
     private boolean isAwaitingVotes() {
-        boolean isCandidate = replica.role() == Role.CANDIDATE || replica.role() == Role.PRE_CANDIDATE;
-        NodeSet answered = granted.union(refused).with(replica.id());
-        NodeSet silent = replica.configuration().allVoters().minus(answered);
-        return isCandidate && !silent.isDisjointFrom(replica.peersUp());
+        return poll != null && poll.awaitsAnswers();
     }
 
     /** Asks the voters whether they would vote for this replica in the next term (thesis 9.6). */
@@ -110,14 +127,13 @@ final class Election {
         replica.voteFor(replica.id());
         replica.become(Role.CANDIDATE, RaftCore.NO_NODE);
         openPoll();
+        votes = poll;
         NodeSet voters = replica.configuration().allVoters();
         requestVotes(former == RaftCore.NO_NODE ? voters : voters.with(former), replica.term(), false, transfer);
     }
 
     private void openPoll() {
-        granted = NodeSet.EMPTY;
-        refused = NodeSet.EMPTY;
-        incomplete = NodeSet.EMPTY;
+        poll = new Poll(replica);
         restartTimer();
         timeoutTicks *= patience;
     }
@@ -139,22 +155,22 @@ final class Election {
         return record(replica.id(), true, replica.isIncomplete());
     }
 
-    /**
-     * Counts a vote. Returns what the poll has come to.
-     *
-     * <p>What is committed is with a majority of the voters, so that a majority of votes comes from one at least who has it and votes for
-     * nobody without it (Raft 5.4.1). Whoever may have lost entries cannot be that one. So only the votes of the others count, unless all
-     * have voted for this replica: then nobody who has what is committed is left out.
-     *
-     * @param mayLack the voter may lack entries that it had acknowledged
-     */
+    /** Counts an answer to the latest poll; see {@link Poll#record}. */
     VoteResult record(int voter, boolean grant, boolean mayLack) {
-        granted = grant ? granted.with(voter) : granted;
-        refused = grant ? refused : refused.with(voter);
-        incomplete = replica.rules.vouches(mayLack) ? incomplete : incomplete.with(voter);
-        Configuration deciding = replica.rules.deciding(replica.configuration());
-        boolean isUnanimous = granted.containsAll(deciding.allVoters());
-        return Quorum.tally(deciding, isUnanimous ? granted : granted.minus(incomplete), refused);
+        return poll.record(voter, grant, mayLack);
+    }
+
+    /** Counts a vote of this term that arrives after the timeout. Returns whether it elects this replica. */
+    boolean winsByLateVote(int voter, VoteResponse vote) {
+        return votes != null
+                && replica.remembers()
+                && votes.record(voter, vote.granted(), vote.incomplete()) == VoteResult.WON;
+    }
+
+    /** This replica stands no more: it leads or follows. */
+    void closePolls() {
+        poll = null;
+        votes = null;
     }
 
     /** Says whether this replica would vote for {@code candidate}. Promises nothing (thesis 9.6). */

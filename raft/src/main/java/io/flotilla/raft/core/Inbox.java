@@ -95,6 +95,8 @@ final class Inbox {
         roles.adopt(response.term());
         if (replica.role() == Role.CANDIDATE && isCurrent(response)) {
             roles.conclude(election.record(from, response.granted(), response.incomplete()));
+        } else if (isCurrent(response) && election.winsByLateVote(from, response)) {
+            roles.becomeLeader();
         }
     }
 

@@ -253,7 +253,7 @@ final class Leading {
      */
     boolean tick() {
         int timeout = replica.options.electionTimeoutTicks();
-        transfer.tick(timeout);
+        transfer.tick(timeout, replication.find(transfer.target()));
         makeWay();
         replication.tick();
         inSync.update();

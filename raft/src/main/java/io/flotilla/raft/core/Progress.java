@@ -8,6 +8,7 @@ final class Progress {
     final Window window;
 
     final Lag lag = new Lag();
+    final ResponseTime responseTime = new ResponseTime();
 
     private ReplicationState state = ReplicationState.PROBE;
     private boolean up;
@@ -50,6 +51,7 @@ final class Progress {
 
     void setUp(boolean isUp) {
         up = isUp;
+        responseTime.cancel();
     }
 
     long matchIndex() {
@@ -192,6 +194,7 @@ final class Progress {
             idleTicks = 0;
         }
         window.freeTo(matchIndex);
+        responseTime.acknowledged(matchIndex);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         // Less than was asked about is no answer: it comes of a sync that began under the last leader.
         if (state != ReplicationState.REPLICATE && verifiedIndex >= nextIndex - 1) {
@@ -215,6 +218,9 @@ final class Progress {
                 : state == ReplicationState.REPLICATE && rejectedIndex > matchIndex && rejectedIndex < nextIndex;
         if (!isOpen) {
             return false;
+        }
+        if (state == ReplicationState.REPLICATE) {
+            window.shrink(); // The follower dropped entries, probably for lack of memory.
         }
         window.clear();
         if (rejectedIndex <= matchIndex) {

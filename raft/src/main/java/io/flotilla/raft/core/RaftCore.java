@@ -133,11 +133,16 @@ public final class RaftCore {
     }
 
     /**
-     * Hands the lead to {@code target} once it has the whole log (thesis 3.10). Until then, and for an election timeout at
-     * most, proposals are refused.
+     * Hands the lead to {@code target} once it has the whole log (thesis 3.10). Until then proposals are refused. The leader
+     * gives up after a time that follows the target's recent responses.
      */
     public TransferResult transferLeadership(int target) {
         return replica.isLeader() ? leading.startTransfer(target) : TransferResult.NOT_LEADER;
+    }
+
+    /** True while this leader hands over, and so refuses proposals. */
+    public boolean isTransferring() {
+        return leading.transfer().isActive();
     }
 
     /**
@@ -289,11 +294,16 @@ public final class RaftCore {
         return replica.hasLiveLeader() && following.hasReachedLeaderCommit();
     }
 
+    /** True if the other reachable voters are too few to commit, or to hold the {@linkplain #requireCopies required copies}. */
+    public boolean isNeededToCommit() {
+        return replication.needsOwnCopy();
+    }
+
     // ---- reads
 
     /**
      * Asks up to which index a linearizable read must see the log (thesis 6.4). The answer comes in {@link Ready#reads}, at the
-     * latest after two election timeouts of ticks.
+     * latest after two election timeouts of ticks, or up to 16 where answers have come later than that.
      *
      * @param readId names the read in the answer; the caller's affair
      */
@@ -397,6 +407,13 @@ public final class RaftCore {
     }
 
     // ---- messages
+
+    /** Has a follower acknowledge its log again, for a host that withheld an acknowledgement. */
+    public void acknowledge() {
+        if (!replica.isLeader() && !following.isInstalling()) {
+            following.acknowledge();
+        }
+    }
 
     /** Returns the index from which {@code request} would append entries, or 0 if it would append none. Changes nothing. */
     public long firstNewIndex(AppendRequest request) {

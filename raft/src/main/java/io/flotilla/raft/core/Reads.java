@@ -18,6 +18,8 @@ final class Reads {
     /** More readers than these at a time are turned away. */
     private static final int MAX_READERS = 10_000;
 
+    private static final int MAX_PATIENCE = 8;
+
     /** Who reads: a caller here, or another replica on behalf of its callers. */
     private record Reader(int node, long id) {}
 
@@ -44,12 +46,21 @@ final class Reads {
     private int elapsedTicks;
     private long tick;
 
+    /** Multiplies the timeout. An answer after the timeout doubles it, and a quick one halves it. */
+    private int patience = 1;
+
+    /** The rounds after this one and up to {@link #timedOutRound} have not raised the patience yet. */
+    private long measuredRound;
+
+    private long timedOutRound;
+
     /** @param firstRound differs after a restart, so that answers to an earlier life's questions are not taken for new */
     Reads(Replica replica, Lease lease, long firstRound) {
         this.replica = replica;
         this.log = replica.log;
         this.lease = lease;
         this.round = firstRound;
+        this.measuredRound = firstRound;
     }
 
     /** A caller on this replica reads. */
@@ -120,6 +131,7 @@ final class Reads {
     }
 
     void onConfirmResponse(int from, ConfirmResponse response) {
+        measure(response.round());
         if (!reading.isEmpty() && replica.rules.isSameRound(response.round(), round)) {
             confirmedBy = confirmedBy.with(from);
             concludeIfConfirmed();
@@ -155,6 +167,7 @@ final class Reads {
 
     /** Thesis 6.4: a follower's answer is the leader's index, once it has committed as much itself. */
     void onReadIndexResponse(ReadIndexResponse response) {
+        measure(response.number());
         if (reading.isEmpty() || response.number() != round) {
             return;
         }
@@ -186,6 +199,20 @@ final class Reads {
 
     // ---- both
 
+    /** Adapts the timeout to how long the answer to a round took. */
+    private void measure(long answeredRound) {
+        if (answeredRound > measuredRound && answeredRound <= timedOutRound) {
+            measuredRound = timedOutRound;
+            patience = Math.min(2 * patience, MAX_PATIENCE);
+        } else if (answeredRound == round && !reading.isEmpty() && elapsedTicks < timeoutTicks() / 4) {
+            patience = Math.max(1, patience / 2);
+        }
+    }
+
+    private int timeoutTicks() {
+        return 2 * replica.options.electionTimeoutTicks() * patience;
+    }
+
     /** Another role, term or leader: whoever reads must ask again. */
     void stop() {
         waiting.forEach(this::fail);
@@ -208,7 +235,7 @@ final class Reads {
         return !waiting.isEmpty() || !reading.isEmpty() || !unreached.isEmpty();
     }
 
-    /** Repeats a question without an answer, and gives up after two election timeouts. */
+    /** Repeats a question without an answer, and gives up after the timeout. */
     void tick() {
         if (!isPending()) {
             return;
@@ -216,9 +243,10 @@ final class Reads {
         int timeout = replica.options.electionTimeoutTicks();
         tick++;
         elapsedTicks++;
-        if (elapsedTicks >= 2 * timeout
-                || !unreached.isEmpty() && tick - unreached.get(0).sinceTick() >= 2 * timeout) {
+        if (elapsedTicks >= timeoutTicks()
+                || !unreached.isEmpty() && tick - unreached.get(0).sinceTick() >= timeoutTicks()) {
             elapsedTicks = 0;
+            timedOutRound = round;
             stop();
         } else if (!reading.isEmpty() && elapsedTicks % Math.max(1, timeout / 2) == 0) {
             ask();

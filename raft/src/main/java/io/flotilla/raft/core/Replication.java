@@ -225,6 +225,7 @@ final class Replication {
      */
     void tick() {
         for (Progress peer : peers) {
+            peer.responseTime.tick();
             if (peer.isWaiting() && peer.countIdleTick() >= patience(peer)) {
                 if (peer.state() == ReplicationState.SNAPSHOT) {
                     peer.probeAgain();
@@ -284,6 +285,7 @@ final class Replication {
                 log.commitIndex(),
                 peer.isAwaited() || joins || peer.window.isHalfFull() || requiresMoreThanMajority());
         peer.setIntent(intent);
+        peer.responseTime.offered(log.lastIndex());
         replica.outbox.replicate(intent);
     }
 
@@ -347,6 +349,14 @@ final class Replication {
 
     boolean requiresMoreThanMajority() {
         return requiredCopies > Quorum.majority(replica.configuration().voters().size());
+    }
+
+    /** See {@link RaftCore#isNeededToCommit}. */
+    boolean needsOwnCopy() {
+        Configuration members = replica.configuration();
+        NodeSet others = members.allVoters().intersection(replica.peersUp());
+        return members.isVoter(replica.id())
+                && (others.size() < requiredCopies || !Quorum.isQuorum(members, others::contains));
     }
 
     /** See {@link RaftCore#copiedIndex}. */

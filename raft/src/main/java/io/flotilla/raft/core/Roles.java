@@ -57,6 +57,7 @@ final class Roles {
         replica.become(Role.FOLLOWER, leaderId);
         abstains &= leaderId == RaftCore.NO_NODE;
         leading.stop();
+        election.closePolls();
         election.restartTimer();
     }
 
@@ -101,9 +102,15 @@ final class Roles {
         } else if (result == VoteResult.WON && replica.role() == Role.PRE_CANDIDATE) {
             startTerm(false);
         } else if (result == VoteResult.WON) {
-            replica.become(Role.LEADER, replica.id());
-            leading.start();
+            becomeLeader();
         }
+    }
+
+    /** A quorum has voted for this replica in its term. */
+    void becomeLeader() {
+        election.closePolls();
+        replica.become(Role.LEADER, replica.id());
+        leading.start();
     }
 
     private void resign() {

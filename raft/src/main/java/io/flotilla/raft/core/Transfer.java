@@ -2,6 +2,9 @@ package io.flotilla.raft.core;
 
 /** A leadership transfer under way (thesis 3.10). While one is, the leader takes no proposals. */
 final class Transfer {
+    /** The longest that a step may take, in election timeouts: producers wait meanwhile. */
+    private static final int MAX_STEP_TIMEOUTS = 15;
+
     private int target = RaftCore.NO_NODE;
     private int elapsedTicks;
     private boolean told;
@@ -30,12 +33,20 @@ final class Transfer {
             return false;
         }
         told = true;
+        elapsedTicks = 0;
         return true;
     }
 
-    /** Gives up after an election timeout: the target did not take over. */
-    void tick(int electionTimeoutTicks) {
-        if (isActive() && ++elapsedTicks >= electionTimeoutTicks) {
+    /**
+     * Gives up if a step takes too long. There are two, and each needs a round trip and a sync: the target acknowledges the last entry,
+     * and then it starts its term.
+     *
+     * @param peer the target's progress, or null
+     */
+    void tick(int electionTimeoutTicks, Progress peer) {
+        long responseTicks = peer != null && peer.isUp() ? peer.responseTime.ticks() : 0;
+        long timeout = Math.min(electionTimeoutTicks + 3 * responseTicks, MAX_STEP_TIMEOUTS * electionTimeoutTicks);
+        if (isActive() && ++elapsedTicks >= timeout) {
             stop();
         }
     }

@@ -4,13 +4,25 @@ import java.util.Arrays;
 
 /**
  * A queue of (last index, bytes) with limits: requests in flight to a follower, or proposals not yet committed. Something
- * fits as long as the queue is below both limits, so one item may exceed the bytes.
+ * fits as long as the queue is below both limits, so one item may exceed the bytes. Not thread-safe.
  */
-final class Window {
+public final class Window {
+    private static final long MIN_LIMIT_BYTES = 256 << 10;
+
+    /** A shrunk window grows by one byte for every so many that arrive. */
+    private static final int GROWTH_DIVISOR = 8;
+
+    private static final long[] NO_INDEXES = {};
+    private static final int[] NO_SIZES = {};
+
     private final int maxCount;
     private final long maxBytes;
-    private long[] lastIndexes = new long[8];
-    private int[] sizes = new int[8];
+
+    /** The limit in force; at most {@link #maxBytes}. */
+    private long limitBytes;
+
+    private long[] lastIndexes = NO_INDEXES;
+    private int[] sizes = NO_SIZES;
     private int head;
     private int count;
     private long bytes;
@@ -18,25 +30,36 @@ final class Window {
     Window(int maxCount, long maxBytes) {
         this.maxCount = maxCount;
         this.maxBytes = maxBytes;
+        this.limitBytes = maxBytes;
+    }
+
+    /** A window that only counts. */
+    public static Window unlimited() {
+        return new Window(Integer.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /** Lowers the limit to half of what the queue holds, which was too much for the receiver. */
+    void shrink() {
+        limitBytes = Math.min(limitBytes, Math.max(MIN_LIMIT_BYTES, bytes / 2));
     }
 
     boolean isFull() {
-        return count >= maxCount || bytes >= maxBytes;
+        return count >= maxCount || bytes >= limitBytes;
     }
 
     boolean isHalfFull() {
-        return count >= maxCount / 2 || bytes >= maxBytes / 2;
+        return count >= maxCount / 2 || bytes >= limitBytes / 2;
     }
 
     int count() {
         return count;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
-    void add(long lastIndex, int size) {
+    public void add(long lastIndex, int size) {
         if (count == sizes.length) {
             grow();
         }
@@ -48,16 +71,17 @@ final class Window {
     }
 
     /** Removes everything up to {@code index}: it arrived. */
-    void freeTo(long index) {
+    public void freeTo(long index) {
         while (count > 0 && lastIndexes[head] <= index) {
             bytes -= sizes[head];
+            limitBytes += Math.min(maxBytes - limitBytes, sizes[head] / GROWTH_DIVISOR);
             head = (head + 1) % sizes.length;
             count--;
         }
     }
 
     /** Removes everything beyond {@code index}: it was lost. */
-    void dropAfter(long index) {
+    public void dropAfter(long index) {
         while (count > 0) {
             int tail = (head + count - 1) % sizes.length;
             if (lastIndexes[tail] <= index) {
@@ -75,8 +99,8 @@ final class Window {
 
     private void grow() {
         int length = sizes.length;
-        long[] moreIndexes = Arrays.copyOf(lastIndexes, length * 2);
-        int[] moreSizes = Arrays.copyOf(sizes, length * 2);
+        long[] moreIndexes = Arrays.copyOf(lastIndexes, Math.max(8, length * 2));
+        int[] moreSizes = Arrays.copyOf(sizes, Math.max(8, length * 2));
         for (int i = 0; i < count; i++) {
             moreIndexes[i] = lastIndexes[(head + i) % length];
             moreSizes[i] = sizes[(head + i) % length];

@@ -31,7 +31,7 @@ final class FollowerFeed {
     private final Map<Integer, Long> told = new TreeMap<>();
 
     private final GroupHost host;
-    private final LearnerThrottle learners;
+    private final CopyQueue copies;
     private final LinkThrottle links;
 
     FollowerFeed(RaftGroup group, GroupStorage storage, Outbox outbox, GroupHost host) {
@@ -40,7 +40,7 @@ final class FollowerFeed {
         this.storage = storage;
         this.outbox = outbox;
         this.host = host;
-        this.learners = host.learnerThrottle();
+        this.copies = host.copies();
         this.links = host.linkThrottle();
     }
 
@@ -50,7 +50,7 @@ final class FollowerFeed {
             boolean mayWait = !intent.awaited() && !group.options().internal();
             readAndSend(intent, mayWait ? ENOUGH_BYTES : 0, () -> {});
         } else if (isCopying(intent)) {
-            learners.admit(isUrgent(intent), () -> sendInTurn(intent));
+            copies.add(isUrgent(intent), () -> sendInTurn(intent));
         } else {
             sendInTurn(intent);
         }
@@ -84,24 +84,25 @@ final class FollowerFeed {
     private void readAndSend(Replicate intent, int enough, Runnable ended) {
         boolean copying = isCopying(intent);
         int room = links.maxPayloadBytes(intent.peer());
-        int maxBytes = copying ? learners.chunk(room) : room;
+        int maxBytes = copying ? copies.readBytes(room) : room;
         long cleanedBefore = storage.cleanedIndex();
         storage.read(intent.nextIndex(), maxBytes, new GroupStorage.ReadCallback() {
             @Override
             public void read(long lastIndex, ByteBuf bytes) {
-                if (copying) {
-                    learners.spent(bytes.readableBytes());
-                }
+                int size = bytes.readableBytes();
                 // Compaction may have run during the read: the bytes are at least as clean as before it, and no more
                 // purged than now.
                 long purged = storage.purgedIndex();
-                if (bytes.readableBytes() < enough || purged > cleanedBefore) {
+                if (size < enough || purged > cleanedBefore) {
                     bytes.release();
                     host.sendLater(() -> group.input(() -> sendWhatThereIs(intent)));
                 } else {
                     boolean compacted = cleanedBefore > intent.prevIndex();
                     sendAppend(
                             intent, lastIndex, compacted ? new Purged(purged, cleanedBefore) : Purged.NOTHING, bytes);
+                }
+                if (copying) {
+                    copies.pay(size);
                 }
                 ended.run();
             }

@@ -70,7 +70,7 @@ public final class GroupHost {
     private final Queue<GroupId> closed = new ArrayDeque<>();
 
     private final Set<Integer> nodesUp = new TreeSet<>();
-    private final LearnerThrottle learnerThrottle = new LearnerThrottle(() -> this.onBusy.run());
+    private final CopyQueue copies;
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
     private Runnable onBusy = () -> {};
@@ -94,6 +94,7 @@ public final class GroupHost {
         this.outbox = outbox;
         this.openNotices = new OpenGroupsNotices(outbox);
         this.linkThrottle = new LinkThrottle(outbox::pendingBytes, nanoTime, () -> this.onBusy.run());
+        this.copies = new CopyQueue(nanoTime, () -> this.onBusy.run());
         this.loop = loop;
         this.allocator = allocator;
         this.nanoTime = nanoTime;
@@ -185,7 +186,7 @@ public final class GroupHost {
     /** Lets one tick pass for the groups that need it, and for which it is time. */
     public void tick() {
         elections.tick();
-        learnerThrottle.tick();
+        copies.tick();
         linkThrottle.tick();
         openNotices.tick();
         ticking.tick(elections);
@@ -193,10 +194,7 @@ public final class GroupHost {
 
     /** Whether ticks would do nothing: then they may be left out until {@link #onBusy} is told. */
     public boolean isIdle() {
-        return ticking.isEmpty()
-                && openNotices.isEmpty()
-                && !learnerThrottle.isHoldingBack()
-                && !linkThrottle.isHoldingBack();
+        return ticking.isEmpty() && openNotices.isEmpty() && copies.isEmpty() && !linkThrottle.isHoldingBack();
     }
 
     /** Whether {@link #sendCommitNotices} has something to send. */
@@ -356,9 +354,17 @@ public final class GroupHost {
         return nodeId;
     }
 
-    /** What holds back the copying of logs to new replicas. */
-    public LearnerThrottle learnerThrottle() {
-        return learnerThrottle;
+    /** Limits the copying of logs to new replicas from now on. */
+    public void limitCopying(CopyRate rate) {
+        copies.setRate(rate);
+    }
+
+    CopyQueue copies() {
+        return copies;
+    }
+
+    Executor loop() {
+        return loop;
     }
 
     LinkThrottle linkThrottle() {

@@ -49,8 +49,11 @@ public interface GroupStorage {
         return true;
     }
 
-    /** Whether entries may be taken in that the leader can as well send later: not while much waits for a disk that gets nothing done. */
-    boolean hasRoom();
+    /** The memory for received entries, which all groups on this disk share. */
+    IntakeBudget intakeBudget();
+
+    /** Whether the group commits without this replica's pending writes, so that the disk may serve others first. */
+    default void setCatchingUp(boolean catchingUp) {}
 
     /** Makes durable what has waited for others until now. */
     void flush();

@@ -1,28 +1,18 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.ChangeResult;
-import io.flotilla.raft.core.Envelope;
-import io.flotilla.raft.core.HardState;
-import io.flotilla.raft.core.LogMark;
 import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.core.RaftCore;
-import io.flotilla.raft.core.Ready;
-import io.flotilla.raft.core.Replicate;
-import io.flotilla.raft.core.Role;
-import io.flotilla.raft.core.SendSnapshot;
-import io.flotilla.raft.core.SoftState;
 import io.flotilla.raft.core.TransferResult;
-import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
-import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
 import java.util.function.IntPredicate;
 
 /**
- * One group at work: passes inputs to its core and carries out each {@link Ready} in the order it demands. Used on its
+ * One group at work: what its owner and its host can ask of it. {@link GroupDriver} carries out the results. Used on its
  * shard's loop only. An exception from the core or from storage is a broken invariant: it stops this group and no other.
  */
 public final class RaftGroup {
@@ -51,43 +41,13 @@ public final class RaftGroup {
         AS_ALWAYS
     }
 
-    /** A group counts as in use for so long after it committed records. */
-    private static final long IN_USE_NANOS = 60_000_000_000L;
-
     private final GroupId id;
     private final RaftCore core;
-    private final GroupStorage storage;
     private final GroupListener listener;
-    private final Outbox outbox;
     private final GroupHost host;
     private final Options options;
-
-    private final EntryBytes entries;
-    private final FollowerFeed feed;
-    private final SnapshotFeed snapshots;
-    private final SnapshotIntake intake;
     private final Succession succession;
-
-    private final PendingReads reads = new PendingReads();
-    private NodeSet announcedTo = NodeSet.EMPTY;
-
-    /** The payload of the message being stepped, which may be a part of a snapshot; else null. */
-    private ByteBuf receivedPayload;
-
-    private LogMark lastMark;
-    private Role role = Role.FOLLOWER;
-    private NodeSet inSync = NodeSet.EMPTY;
-    private long copiedIndex;
-
-    /** The term of the last commit. A term's first commit is its opening entry, which says nothing about use. */
-    private int committedTerm;
-
-    private boolean wasUsed;
-    private long usedNanos;
-    private boolean incomplete;
-    private boolean awaitsDisk = true;
-    private boolean working;
-    private boolean closed;
+    private final GroupDriver driver;
 
     RaftGroup(
             GroupId id,
@@ -99,17 +59,11 @@ public final class RaftGroup {
             Options options) {
         this.id = id;
         this.core = core;
-        this.incomplete = core.isIncomplete();
-        this.storage = storage;
         this.listener = listener;
-        this.outbox = outbox;
         this.host = host;
         this.options = options;
-        this.entries = new EntryBytes(storage);
-        this.feed = new FollowerFeed(this, storage, outbox, host);
-        this.snapshots = new SnapshotFeed(this, storage, outbox, host.linkThrottle());
-        this.intake = new SnapshotIntake(this, storage, listener, new IncomingSnapshot(host.allocator()));
         this.succession = new Succession(core, host, id, options);
+        this.driver = new GroupDriver(this, storage, listener, outbox, host, succession);
     }
 
     public GroupId id() {
@@ -122,7 +76,7 @@ public final class RaftGroup {
     }
 
     public boolean isClosed() {
-        return closed;
+        return driver.isClosed();
     }
 
     Options options() {
@@ -135,14 +89,13 @@ public final class RaftGroup {
      * @param indexCount log indexes the entry spans: its records, or one
      */
     public ProposeResult propose(EntryKind kind, int indexCount, ByteBuf bytes) {
-        if (closed) {
+        if (isClosed()) {
             bytes.release();
             return new ProposeResult.NotLeader(RaftCore.NO_NODE);
         }
         ProposeResult result = core.propose(kind, indexCount, bytes.readableBytes());
         if (result instanceof ProposeResult.Accepted) {
-            entries.propose(bytes);
-            input(() -> {});
+            driver.proposed(bytes);
         } else {
             bytes.release();
         }
@@ -151,7 +104,7 @@ public final class RaftGroup {
 
     /** Whether the group is inside one of its callbacks, so that an entry proposed now reaches storage only after that returns. */
     public boolean defersProposals() {
-        return working;
+        return driver.isWorking();
     }
 
     /**
@@ -159,7 +112,7 @@ public final class RaftGroup {
      * {@link GroupListener#membersChanged}.
      */
     public ChangeResult proposeConfiguration(Configuration next) {
-        if (closed) {
+        if (isClosed()) {
             return new ChangeResult.NotLeader(RaftCore.NO_NODE);
         }
         ChangeResult result = core.proposeConfiguration(next);
@@ -174,7 +127,7 @@ public final class RaftGroup {
 
     /** Makes this replica the only voter, unsafely; see {@link RaftCore#forceSoleVoter}. Returns why not, or null. */
     public String forceSoleVoter(int term) {
-        if (closed) {
+        if (isClosed()) {
             return "this replica has stopped";
         }
         String obstacle = core.forceSoleVoter(term);
@@ -184,7 +137,7 @@ public final class RaftGroup {
 
     /** Has the group begin anew with this empty replica alone, unsafely; see {@link RaftCore#foundAnew}. Returns why not, or null. */
     public String foundAnew(int term) {
-        if (closed) {
+        if (isClosed()) {
             return "this replica has stopped";
         }
         String obstacle = core.foundAnew(term);
@@ -194,23 +147,22 @@ public final class RaftGroup {
 
     /**
      * Asks up to which index a linearizable read must see the log; works on any replica that knows its leader. Many reads share
-     * one round of messages. The callback is called exactly once, perhaps before this returns, and within two election
-     * timeouts.
+     * one round of messages. The callback is called exactly once, perhaps before this returns, and within the time that
+     * {@link RaftCore#readIndex} states.
      */
     public void readIndex(ReadIndexCallback callback) {
-        if (closed) {
+        if (isClosed()) {
             callback.failed();
             return;
         }
-        long readId = reads.add(callback);
-        input(() -> core.readIndex(readId));
+        driver.readIndex(callback);
     }
 
     /** Applies {@link RaftCore#requireCopies} and {@link RaftCore#setMaxLag}. */
     public void configureInSync(int requiredCopies, long maxLagNanos) {
         core.requireCopies(requiredCopies);
         core.setMaxLag(maxLagNanos);
-        reportReplication();
+        driver.reportReplication();
     }
 
     /** Counts the voters whose brokers are up, this one included, whether or not they have opened their replicas. */
@@ -225,9 +177,7 @@ public final class RaftGroup {
 
     /** The log is durable up to this index; must not be called for what has been truncated since. */
     public void appended(long index) {
-        if (lastMark != null) {
-            input(() -> core.appended(new LogMark(Math.min(index, lastMark.index()), lastMark.generation())));
-        }
+        driver.appended(index);
     }
 
     /** The log now begins with the entry at this index. */
@@ -246,7 +196,7 @@ public final class RaftGroup {
      * @return what became of it at once; success shows as a change of role
      */
     public TransferResult transferLeadership(int target) {
-        if (closed) {
+        if (isClosed()) {
             return TransferResult.NOT_LEADER;
         }
         TransferResult result = core.transferLeadership(target);
@@ -270,7 +220,7 @@ public final class RaftGroup {
 
     /** Resigns so that the others elect a leader; see {@link RaftCore#stepDown}. Returns whether it did. */
     public boolean stepDown() {
-        if (closed) {
+        if (isClosed()) {
             return false;
         }
         core.time(host.nanoTime());
@@ -281,7 +231,7 @@ public final class RaftGroup {
 
     /** Stops the group because of a broken invariant or a failed disk, and says so once. */
     public void fail(Throwable cause) {
-        if (!closed) {
+        if (!isClosed()) {
             close();
             host.remove(this);
             listener.failed(cause);
@@ -289,7 +239,7 @@ public final class RaftGroup {
     }
 
     void tick() {
-        entries.tick();
+        driver.tick();
         if (succession.holdsBack()) {
             host.needsTicks(this);
         } else if (succession.takeTurn() || succession.standsAgain()) {
@@ -313,9 +263,9 @@ public final class RaftGroup {
         });
     }
 
-    /** True if the group committed records lately, so that clients are likely to wait for it. */
+    /** See {@link GroupDriver#isInUse}. */
     boolean isInUse() {
-        return wasUsed && host.nanoTime() - usedNanos < IN_USE_NANOS;
+        return driver.isInUse();
     }
 
     void peerUp(int node) {
@@ -334,67 +284,25 @@ public final class RaftGroup {
 
     void peerDown(int node) {
         succession.peerDown(node);
-        snapshots.peerDown(node);
-        input(() -> core.nodeDown(node));
+        driver.peerDown(node);
     }
 
     /** Takes a message; the payload stays the caller's. */
     void receive(int from, RaftMessage message, ByteBuf payload) {
-        boolean isLeader = from == core.leaderId() && message.term() == core.term();
-        if (isLeader && message instanceof AppendRequest && !options.internal() && !storage.hasRoom()) {
-            // It asks until it is answered, and sends entries again only then. Internal groups have little to write.
-            return;
-        }
-        try {
-            RaftMessage step = message instanceof AppendRequest append ? entries.open(append, payload) : message;
-            receivedPayload = payload;
-            if (step instanceof VoteRequest request) {
-                succession.askedForVote(request);
-            }
-            input(() -> {
-                if (!(step instanceof AppendRequest request) || canContinueWith(request)) {
-                    core.step(from, step);
-                }
-            });
-        } catch (IllegalArgumentException e) {
-            // The fault is the sender's or the wire's, not this replica's. The leader sends again what got no answer.
-            listener.refused(from, e.getMessage());
-        } finally {
-            receivedPayload = null;
-            entries.close();
-        }
+        driver.receive(from, message, payload);
     }
 
-    private boolean canContinueWith(AppendRequest request) {
-        long first = core.firstNewIndex(request);
-        if (first == 0) {
-            return true;
-        }
-        if (!storage.continueFrom(first - 1, request.purged())) {
-            listener.stale();
-            return false;
-        }
-        return listener.takesEntries(request) && (!core.isAddedBackBy(request) || listener.keepsLogWhenAddedBack());
-    }
-
-    /** Tells up-to-date followers how far entries are committed, where nothing else has told them. */
     void sendCommitNotices() {
-        if (!closed && role == Role.LEADER) {
-            feed.sendCommitNotices();
-        }
+        driver.sendCommitNotices();
     }
 
     void close() {
-        closed = true;
-        entries.dropProposed();
-        snapshots.stop();
-        intake.drop();
-        reads.failAll();
+        driver.close();
     }
 
     /** Takes part from now on. */
     public void start() {
-        announce();
+        driver.announce();
         host.started(this);
         input(() -> {
             if (succession.standsFirst()) {
@@ -403,139 +311,13 @@ public final class RaftGroup {
         });
     }
 
-    /** Has the core take an input, and carries out what comes of it. */
+    /** See {@link GroupDriver#input}. */
     void input(Runnable action) {
-        if (closed) {
-            return;
-        }
-        try {
-            core.time(host.nanoTime());
-            action.run();
-            work();
-        } catch (RuntimeException | Error e) {
-            // The core believes that all it asked for was done.
-            fail(e);
-        }
+        driver.input(action);
     }
 
-    /** Carries out what the core asks until it asks nothing more. Inputs made meanwhile are picked up by the same loop. */
-    private void work() {
-        if (working || closed) {
-            return;
-        }
-        working = true;
-        try {
-            while (!closed && core.hasReady()) {
-                carryOut(core.ready());
-            }
-        } finally {
-            working = false;
-        }
-        if (incomplete && !closed && !core.isIncomplete()) {
-            incomplete = false;
-            storage.complete();
-        }
-        reportReplication();
-        // The answer that a commit still needs will wake the loop anyway.
-        setAwaitsDisk(closed || !core.awaitsFollowers());
-        if (!closed && (core.needsTicks() || entries.isFlushOwed())) {
-            host.needsTicks(this);
-        }
-    }
-
-    private void setAwaitsDisk(boolean awaits) {
-        if (awaitsDisk != awaits) {
-            awaitsDisk = awaits;
-            storage.setDurabilityAwaited(awaits);
-        }
-    }
-
-    private void reportReplication() {
-        if (!closed && inSync != core.inSyncReplicas()) {
-            inSync = core.inSyncReplicas();
-            listener.inSyncChanged(inSync);
-        }
-        if (!closed && role == Role.LEADER && copiedIndex != core.copiedIndex()) {
-            copiedIndex = core.copiedIndex();
-            listener.copied(copiedIndex);
-        }
-    }
-
-    private void carryOut(Ready ready) {
-        for (Envelope envelope : ready.messages()) {
-            outbox.add(envelope.to(), id, envelope.message(), null);
-        }
-        HardState state = ready.hardState();
-        if (state != null) {
-            storage.persist(state, () -> input(() -> core.hardStatePersisted(state)));
-        }
-        lastMark = ready.mark();
-        if (ready.truncateFrom() > 0) {
-            storage.truncateFrom(ready.truncateFrom());
-        }
-        entries.append(ready.entries());
-        if (ready.part() != null) {
-            intake.take(ready.part(), receivedPayload);
-        }
-        if (ready.install() != null) {
-            intake.install(ready.install());
-        }
-        if (ready.softState() != null) {
-            changeRole(ready.softState());
-        }
-        if (ready.commitIndex() > 0) {
-            committed(ready.commitIndex());
-        }
-        if (ready.members() != null) {
-            announce();
-            listener.membersChanged(ready.members());
-        }
-        reads.end(ready.reads());
-        for (Replicate intent : ready.replications()) {
-            feed.replicate(intent);
-        }
-        for (SendSnapshot intent : ready.snapshots()) {
-            snapshots.send(intent);
-        }
-    }
-
-    /** Tells members that have not been told yet that this group is open here. */
-    private void announce() {
-        NodeSet members = core.configuration().members().without(host.nodeId());
-        host.announceOpen(this, members.minus(announcedTo));
-        announcedTo = members;
-    }
-
-    private void changeRole(SoftState state) {
-        boolean stands = isCandidate(state.role());
-        if (stands || isCandidate(role)) {
-            host.stands(this, stands);
-        }
-        role = state.role();
-        succession.roleChanged();
-        snapshots.stop();
-        listener.roleChanged(state.role(), state.leaderId(), state.term());
-    }
-
-    private static boolean isCandidate(Role role) {
-        return role == Role.CANDIDATE || role == Role.PRE_CANDIDATE;
-    }
-
-    /** True if this replica has no leader and does not stand for election yet. */
+    /** See {@link GroupDriver#waitsForLeader}. */
     boolean waitsForLeader() {
-        return role == Role.FOLLOWER && core.leaderId() == RaftCore.NO_NODE;
-    }
-
-    private void committed(long commitIndex) {
-        if (committedTerm == core.term()) {
-            wasUsed = true;
-            usedNanos = host.nanoTime();
-        }
-        committedTerm = core.term();
-        intake.reached(commitIndex);
-        listener.committed(commitIndex);
-        if (role == Role.LEADER) {
-            host.owesNotices(this, options.promptCommits());
-        }
+        return driver.waitsForLeader();
     }
 }

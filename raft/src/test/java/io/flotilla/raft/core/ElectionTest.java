@@ -299,4 +299,13 @@ class ElectionTest {
         core.hardStatePersisted(ready.hardState());
         assertThat(core.ready().messages()).containsExactly(new Envelope(3, new VoteResponse(5, false, true)));
     }
+
+    /** Its log may have changed since it asked, and its followers know that it resigned. */
+    @Test
+    void aLateVoteDoesNotElectALeaderAgainThatHasResigned() {
+        RaftCore core = LoneCore.leader();
+        assertThat(core.stepDown()).isTrue();
+        core.step(3, new VoteResponse(1, false, true));
+        assertThat(core.role()).isEqualTo(Role.FOLLOWER);
+    }
 }

@@ -12,6 +12,12 @@ import org.junit.jupiter.api.Test;
 
 /** What followers lack comes to them: entries, and how far all is committed. */
 class CatchingUpTest extends ThreeBrokers {
+    private static final int NEARLY_ALL = (1 << 30) - 1_000;
+
+    private void fillBudget(int node) {
+        cluster.node(node).budget.tryAcquire(IntakeBudget.Priority.COMMIT, NEARLY_ALL);
+    }
+
     @Test
     void aReplicaOpenedLateCatchesUp() {
         cluster.node(1).open(0);
@@ -98,7 +104,7 @@ class CatchingUpTest extends ThreeBrokers {
         member(1).propose("a");
         member(1).propose("b");
         cluster.run();
-        cluster.node(1).host.learnerThrottle().limit(1);
+        cluster.node(1).host.limitCopying(new CopyRate(1, bytes -> 1_000 * bytes));
         cluster.connectAll();
         cluster.tick(HostCluster.ELECTION_TICKS);
         assertThat(member(3).storage.records()).containsExactly("a", "b");
@@ -213,7 +219,7 @@ class CatchingUpTest extends ThreeBrokers {
     @Test
     void aFollowerWithTooMuchToWriteIsSentEntriesOnceItHasRoom() {
         open();
-        member(2).storage.isFull = true;
+        fillBudget(2);
         member(1).propose("a");
         cluster.tick(2 * HostCluster.ELECTION_TICKS);
         assertThat(member(1).committed).isEqualTo(2);
@@ -226,7 +232,7 @@ class CatchingUpTest extends ThreeBrokers {
         assertThat(member(2).leader).isEqualTo(1);
 
         member(1).storage.refusal = null;
-        member(2).storage.isFull = false;
+        cluster.node(2).budget.release(NEARLY_ALL);
         cluster.tick(HostCluster.ELECTION_TICKS);
         assertThat(member(2).storage.records()).containsExactly("a");
         assertThat(member(2).committed).isEqualTo(2);
@@ -235,7 +241,7 @@ class CatchingUpTest extends ThreeBrokers {
     @Test
     void aBrokerWithTooMuchToWriteTakesWhatIsNewInInternalGroups() {
         openInternal(0);
-        member(2).storage.isFull = true;
+        fillBudget(2);
         member(1).propose("a");
         cluster.run();
         assertThat(member(2).storage.records()).containsExactly("a");
@@ -244,7 +250,7 @@ class CatchingUpTest extends ThreeBrokers {
     @Test
     void aFollowerWithTooMuchToWriteLearnsOfAnotherLeader() {
         open();
-        member(3).storage.isFull = true;
+        fillBudget(3);
         member(1).group.transferLeadership(2);
         cluster.run();
         assertThat(member(2).role).isEqualTo(Role.LEADER);

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** Hosts that share one thread: a queue is every loop and every link, and a test decides when time passes. */
@@ -35,6 +36,8 @@ final class HostCluster {
     private final ByteBufAllocator allocator;
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final Set<Integer> cut = new TreeSet<>();
+    private final Map<Long, List<Runnable>> delayed = new TreeMap<>();
+    private long ticks;
     /** Frames handed over since the test last looked. */
     int frames;
     /** What they came to, and the largest of them. */
@@ -122,8 +125,17 @@ final class HostCluster {
         }
     }
 
+    /** Runs each task so many ticks later. */
+    Executor after(int delayTicks) {
+        return delayTicks == 0
+                ? queue::add
+                : task -> delayed.computeIfAbsent(ticks + delayTicks, due -> new ArrayList<>())
+                        .add(task);
+    }
+
     void tick(int count) {
         for (int i = 0; i < count; i++) {
+            queue.addAll(delayed.getOrDefault(++ticks, List.of()));
             nodes.values().forEach(Node::tick);
             run();
         }
@@ -153,6 +165,12 @@ final class HostCluster {
         boolean isAwake;
         /** Groups that belong to another shard of this broker. */
         final Set<GroupId> elsewhere = new HashSet<>();
+
+        /** For the groups that it opens from now on. */
+        IntakeBudget budget = new IntakeBudget(() -> 1 << 30, change -> {});
+
+        /** Delivers the frames that others send to it. */
+        Executor inbound = queue::add;
 
         private final Map<Integer, Long> pendingBytes = new TreeMap<>();
 
@@ -200,7 +218,7 @@ final class HostCluster {
         }
 
         Member open(int number, RaftGroup.Options options, DurableState found) {
-            Member member = new Member(new MemoryStorage(queue::add, allocator));
+            Member member = new Member(new MemoryStorage(queue::add, allocator, budget));
             RaftOptions limits = new RaftOptions(id, ELECTION_TICKS, 64, 1 << 24, 1 << 26, leaseNanos);
             RaftCore core = new RaftCore(limits, found, new Random(id * 31L + number));
             member.group = host.open(groupId(number), core, member.storage, member, options);
@@ -221,7 +239,7 @@ final class HostCluster {
             bytes += size;
             largestFrame = Math.max(largestFrame, size);
             pendingBytes.merge(to, (long) size, Long::sum);
-            queue.add(() -> {
+            node(to).inbound.execute(() -> {
                 pendingBytes.merge(to, (long) -size, Long::sum);
                 node(to).receive(id, frame);
             });

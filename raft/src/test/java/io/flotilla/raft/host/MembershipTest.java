@@ -178,7 +178,7 @@ class MembershipTest {
         for (int group = 1; group <= groups; group++) {
             openOnThree(group, entry);
         }
-        cluster.node(1).host.learnerThrottle().limit(1_000);
+        cluster.node(1).host.limitCopying(new CopyRate(1_000_000, bytes -> bytes / 1_000));
         for (int group = 1; group <= groups; group++) {
             cluster.node(4).open(group, DurableState.lost());
             HostCluster.Member leader = cluster.node(1).members.get(group);
@@ -187,11 +187,18 @@ class MembershipTest {
         }
         cluster.run();
 
-        cluster.tick(groups);
+        passMillis(groups);
         assertThat(cluster.node(4).members.get(groups).storage.records()).isEmpty();
-        cluster.tick(groups * 10);
+        passMillis(groups * 10);
         for (int group = 1; group <= groups; group++) {
             assertThat(cluster.node(4).members.get(group).storage.records()).containsExactly(entry);
+        }
+    }
+
+    private void passMillis(int count) {
+        for (int i = 0; i < count; i++) {
+            cluster.nanoTime += 1_000_000;
+            cluster.tick(1);
         }
     }
 }

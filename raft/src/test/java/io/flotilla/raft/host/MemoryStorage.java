@@ -22,6 +22,7 @@ final class MemoryStorage implements GroupStorage {
     private record Stored(EntryRef ref, byte[] content) {}
 
     private final Executor loop;
+    private final IntakeBudget budget;
     private final ByteBufAllocator allocator;
     private final List<Stored> entries = new ArrayList<>();
     private final List<Runnable> heldReads = new ArrayList<>();
@@ -33,8 +34,10 @@ final class MemoryStorage implements GroupStorage {
     /** Nothing becomes durable until {@link #releaseSyncs}. */
     boolean holdSyncs;
 
-    /** Too much waits for the disk. */
-    boolean isFull;
+    /** Gets the completions of {@link #persist}. */
+    Executor voteDisk;
+
+    boolean isCatchingUp;
 
     /** Received entries look damaged. */
     boolean seesDamage;
@@ -52,7 +55,9 @@ final class MemoryStorage implements GroupStorage {
     /** The payload of the snapshot installed last, or null. */
     String installed;
 
-    MemoryStorage(Executor loop, ByteBufAllocator allocator) {
+    MemoryStorage(Executor loop, ByteBufAllocator allocator, IntakeBudget budget) {
+        this.budget = budget;
+        this.voteDisk = loop;
         this.loop = loop;
         this.allocator = allocator;
     }
@@ -108,7 +113,7 @@ final class MemoryStorage implements GroupStorage {
 
     @Override
     public void persist(HardState state, Runnable persisted) {
-        loop.execute(persisted);
+        voteDisk.execute(persisted);
     }
 
     @Override
@@ -146,8 +151,13 @@ final class MemoryStorage implements GroupStorage {
     }
 
     @Override
-    public boolean hasRoom() {
-        return !isFull;
+    public IntakeBudget intakeBudget() {
+        return budget;
+    }
+
+    @Override
+    public void setCatchingUp(boolean catchingUp) {
+        isCatchingUp = catchingUp;
     }
 
     @Override

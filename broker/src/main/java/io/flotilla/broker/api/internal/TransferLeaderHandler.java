@@ -10,6 +10,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.raft.core.RaftCore;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TransferLeaderRequest;
@@ -36,7 +37,10 @@ public final class TransferLeaderHandler
     private static final int MAX_OPENING = 100;
 
     private static final long LOOK_MS = 20;
-    private static final int LOOKS = 100;
+    private static final long MIN_WATCH_MS = 2_000;
+
+    /** Below {@link #TIMEOUT_MS}, so that the asking broker gets an answer. */
+    private static final long MAX_WATCH_MS = 9_000;
 
     private final int nodeId;
     private final Replicas replicas;
@@ -153,7 +157,7 @@ public final class TransferLeaderHandler
                 .execute(() -> Steps.take(done, () -> {
                     ErrorCode refused = start(replica, to);
                     if (refused == ErrorCode.NONE) {
-                        watch(replica, to, LOOKS, done);
+                        watch(replica, to, 0, done);
                     } else {
                         done.complete(refused);
                     }
@@ -170,14 +174,16 @@ public final class TransferLeaderHandler
         };
     }
 
-    /** Looks now and then whether the target leads. A transfer ends soon, one way or the other. */
-    private static void watch(Replica replica, int to, int looks, CompletableFuture<ErrorCode> done) {
+    /** Looks now and then whether the target leads. On slow disks and links, the transfer and its election take seconds. */
+    private static void watch(Replica replica, int to, long watchedMs, CompletableFuture<ErrorCode> done) {
+        boolean underWay = replica.group().core().isTransferring() || replica.leaderId() == RaftCore.NO_NODE;
         if (replica.leaderId() == to) {
             done.complete(ErrorCode.NONE);
-        } else if (looks == 0) {
+        } else if (watchedMs >= (underWay ? MAX_WATCH_MS : MIN_WATCH_MS)) {
             done.complete(ErrorCode.REQUEST_TIMED_OUT);
         } else {
-            replica.loop().schedule(() -> Steps.take(done, () -> watch(replica, to, looks - 1, done)), LOOK_MS);
+            replica.loop()
+                    .schedule(() -> Steps.take(done, () -> watch(replica, to, watchedMs + LOOK_MS, done)), LOOK_MS);
         }
     }
 }

@@ -76,7 +76,7 @@ public final class BalanceProperties {
             .changeable()
             .doc(
                     "Bytes that this broker, where it leads, sends per second in all to replicas that are being added and copy the"
-                            + " log. Its event loops have equal shares. Other replicas are not held back.");
+                            + " log. Other replicas are not held back.");
 
     public static final Property<Long> FOLLOWER_THROTTLED_RATE = Property.longInteger(
                     "follower.replication.throttled.rate")

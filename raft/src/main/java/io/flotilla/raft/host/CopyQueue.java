@@ -1,0 +1,87 @@
+package io.flotilla.raft.host;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A shard's reads of old entries for learners, which wait for the broker's {@link CopyRate}. The shard pays after each read and then
+ * pauses, so busy shards take turns and a single one gets the whole rate. Used on the shard's loop only.
+ */
+@NullMarked
+final class CopyQueue {
+    private static final int READS_PER_SECOND = 50;
+
+    private final ReadQueue<Runnable> waiting = new ReadQueue<>();
+    private final LongSupplier nanoTime;
+    private final Runnable onWaiting;
+    private CopyRate rate = CopyRate.UNLIMITED;
+    private long resumeNanos;
+
+    /** A read began since the last tick and is not paid for yet. One that hangs or is cancelled delays the next by a tick only. */
+    private boolean unpaid;
+
+    private boolean releasing;
+
+    /** @param onWaiting runs whenever a read has to wait for a tick */
+    CopyQueue(LongSupplier nanoTime, Runnable onWaiting) {
+        this.nanoTime = nanoTime;
+        this.onWaiting = onWaiting;
+    }
+
+    void setRate(CopyRate newRate) {
+        rate = newRate;
+        resumeNanos = nanoTime.getAsLong();
+        release();
+    }
+
+    /** The size of a read that keeps the traffic even. */
+    int readBytes(int maxBytes) {
+        return (int) Math.min(maxBytes, Math.max(1, rate.bytesPerSecond() / READS_PER_SECOND));
+    }
+
+    /** Runs a read now or later; an urgent one goes first ({@link ReadQueue}). */
+    void add(boolean isUrgent, Runnable read) {
+        waiting.add(read, isUrgent);
+        release();
+        if (!isEmpty()) {
+            onWaiting.run();
+        }
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Pays for a finished read. */
+    void pay(int bytes) {
+        long pauseMs = rate.bucket().applyAsLong(bytes);
+        resumeNanos = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
+        unpaid = false;
+        release();
+    }
+
+    void tick() {
+        unpaid = false;
+        release();
+    }
+
+    private void release() {
+        if (releasing) {
+            return;
+        }
+        releasing = true;
+        try {
+            while (!waiting.isEmpty() && mayRead()) {
+                unpaid = true;
+                waiting.remove().run();
+            }
+        } finally {
+            releasing = false;
+        }
+    }
+
+    private boolean mayRead() {
+        return rate.bytesPerSecond() == Long.MAX_VALUE || (!unpaid && nanoTime.getAsLong() - resumeNanos >= 0);
+    }
+}

@@ -1,0 +1,330 @@
+package io.flotilla.raft.host;
+
+import io.flotilla.raft.core.Envelope;
+import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.LogMark;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.Ready;
+import io.flotilla.raft.core.Replicate;
+import io.flotilla.raft.core.Role;
+import io.flotilla.raft.core.SendSnapshot;
+import io.flotilla.raft.core.SoftState;
+import io.flotilla.raft.message.AppendRequest;
+import io.flotilla.raft.message.RaftMessage;
+import io.flotilla.raft.message.VoteRequest;
+import io.flotilla.raft.quorum.NodeSet;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a group's core to its storage, its peers and its listener: steps each input, and carries out each {@link Ready} in the order
+ * that it demands. Used on the group's loop only.
+ */
+@NullMarked
+final class GroupDriver {
+    /** A group counts as in use for so long after it committed records. */
+    private static final long IN_USE_NANOS = 60_000_000_000L;
+
+    private final RaftGroup group;
+    private final RaftCore core;
+    private final GroupStorage storage;
+    private final GroupListener listener;
+    private final Outbox outbox;
+    private final GroupHost host;
+
+    private final EntryBytes entries;
+    private final FollowerPace pace;
+    private final FollowerFeed feed;
+    private final SnapshotFeed snapshots;
+    private final SnapshotIntake intake;
+    private final Succession succession;
+
+    private final PendingReads reads = new PendingReads();
+    private NodeSet announcedTo = NodeSet.EMPTY;
+
+    /** The payload of the message being stepped, which may be a part of a snapshot; else null. */
+    private @Nullable ByteBuf receivedPayload;
+
+    private @Nullable LogMark lastMark;
+    private Role role = Role.FOLLOWER;
+    private NodeSet inSync = NodeSet.EMPTY;
+    private long copiedIndex;
+
+    /** The term of the last commit. A term's first commit is its opening entry, which says nothing about use. */
+    private int committedTerm;
+
+    private boolean wasUsed;
+    private long usedNanos;
+    private boolean incomplete;
+    private boolean awaitsDisk = true;
+    private boolean working;
+    private boolean closed;
+
+    GroupDriver(
+            RaftGroup group,
+            GroupStorage storage,
+            GroupListener listener,
+            Outbox outbox,
+            GroupHost host,
+            Succession succession) {
+        this.group = group;
+        this.core = group.core();
+        this.incomplete = core.isIncomplete();
+        this.storage = storage;
+        this.listener = listener;
+        this.outbox = outbox;
+        this.host = host;
+        this.succession = succession;
+        this.pace = new FollowerPace(group, storage, host.loop());
+        this.entries = new EntryBytes(storage);
+        this.feed = new FollowerFeed(group, storage, outbox, host);
+        this.snapshots = new SnapshotFeed(group, storage, outbox, host.linkThrottle());
+        this.intake = new SnapshotIntake(group, storage, listener, new IncomingSnapshot(host.allocator()));
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** True while a {@link Ready} is being carried out. */
+    boolean isWorking() {
+        return working;
+    }
+
+    /** True if the group committed records lately, so that clients are likely to wait for it. */
+    boolean isInUse() {
+        return wasUsed && host.nanoTime() - usedNanos < IN_USE_NANOS;
+    }
+
+    /** The core has accepted a proposal; ownership of its bytes passes. */
+    void proposed(ByteBuf bytes) {
+        entries.propose(bytes);
+        input(() -> {});
+    }
+
+    void readIndex(ReadIndexCallback callback) {
+        long readId = reads.add(callback);
+        input(() -> core.readIndex(readId));
+    }
+
+    void appended(long index) {
+        pace.durable(index);
+        LogMark mark = lastMark;
+        if (mark != null) {
+            input(() -> core.appended(new LogMark(Math.min(index, mark.index()), mark.generation())));
+        }
+    }
+
+    void tick() {
+        entries.tick();
+        pace.tick();
+    }
+
+    void peerDown(int node) {
+        snapshots.peerDown(node);
+        input(() -> core.nodeDown(node));
+    }
+
+    /** Takes a message; the payload stays the caller's. */
+    void receive(int from, RaftMessage message, ByteBuf payload) {
+        try {
+            RaftMessage step = message instanceof AppendRequest append ? entries.open(append, payload) : message;
+            receivedPayload = payload;
+            if (step instanceof VoteRequest request) {
+                succession.askedForVote(request);
+            }
+            input(() -> {
+                if (step instanceof AppendRequest request) {
+                    append(from, pace.admit(request, payload.readableBytes()));
+                } else {
+                    core.step(from, step);
+                }
+            });
+        } catch (IllegalArgumentException e) {
+            // The fault is the sender's or the wire's, not this replica's. The leader sends again what got no answer.
+            listener.refused(from, e.getMessage());
+        } finally {
+            receivedPayload = null;
+            entries.close();
+        }
+    }
+
+    private void append(int from, AppendRequest request) {
+        if (canContinueWith(request)) {
+            core.step(from, request);
+        }
+        pace.releaseAfter(core.lastIndex());
+    }
+
+    private boolean canContinueWith(AppendRequest request) {
+        long first = core.firstNewIndex(request);
+        if (first == 0) {
+            return true;
+        }
+        if (!storage.continueFrom(first - 1, request.purged())) {
+            listener.stale();
+            return false;
+        }
+        return listener.takesEntries(request) && (!core.isAddedBackBy(request) || listener.keepsLogWhenAddedBack());
+    }
+
+    /** Tells up-to-date followers how far entries are committed, where nothing else has told them. */
+    void sendCommitNotices() {
+        if (!closed && role == Role.LEADER) {
+            feed.sendCommitNotices();
+        }
+    }
+
+    void close() {
+        closed = true;
+        pace.close();
+        entries.dropProposed();
+        snapshots.stop();
+        intake.drop();
+        reads.failAll();
+    }
+
+    /** Has the core take an input, and carries out what comes of it. */
+    void input(Runnable action) {
+        if (closed) {
+            return;
+        }
+        try {
+            core.time(host.nanoTime());
+            action.run();
+            work();
+        } catch (RuntimeException | Error e) {
+            // The core believes that all it asked for was done.
+            group.fail(e);
+        }
+    }
+
+    /** Carries out what the core asks until it asks nothing more. Inputs made meanwhile are picked up by the same loop. */
+    private void work() {
+        if (working || closed) {
+            return;
+        }
+        working = true;
+        try {
+            while (!closed && core.hasReady()) {
+                carryOut(core.ready());
+            }
+        } finally {
+            working = false;
+        }
+        if (incomplete && !closed && !core.isIncomplete()) {
+            incomplete = false;
+            storage.complete();
+        }
+        reportReplication();
+        // The answer that a commit still needs will wake the loop anyway.
+        setAwaitsDisk(closed || !core.awaitsFollowers());
+        if (!closed && (core.needsTicks() || entries.isFlushOwed() || pace.needsTicks())) {
+            host.needsTicks(group);
+        }
+    }
+
+    private void setAwaitsDisk(boolean awaits) {
+        if (awaitsDisk != awaits) {
+            awaitsDisk = awaits;
+            storage.setDurabilityAwaited(awaits);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An equal set of a new term is news too.
+    void reportReplication() {
+        if (!closed && inSync != core.inSyncReplicas()) {
+            inSync = core.inSyncReplicas();
+            listener.inSyncChanged(inSync);
+        }
+        if (!closed && role == Role.LEADER && copiedIndex != core.copiedIndex()) {
+            copiedIndex = core.copiedIndex();
+            listener.copied(copiedIndex);
+        }
+    }
+
+    private void carryOut(Ready ready) {
+        for (Envelope envelope : ready.messages()) {
+            if (pace.maySend(envelope.message())) {
+                outbox.add(envelope.to(), group.id(), envelope.message(), null);
+            }
+        }
+        HardState state = ready.hardState();
+        if (state != null) {
+            storage.persist(state, () -> input(() -> core.hardStatePersisted(state)));
+        }
+        lastMark = ready.mark();
+        if (ready.truncateFrom() > 0) {
+            storage.truncateFrom(ready.truncateFrom());
+        }
+        entries.append(ready.entries());
+        if (ready.part() != null) {
+            intake.take(ready.part(), receivedPayload);
+        }
+        if (ready.install() != null) {
+            pace.releaseAfter(0);
+            intake.install(ready.install());
+        }
+        if (ready.softState() != null) {
+            changeRole(ready.softState());
+        }
+        if (ready.commitIndex() > 0) {
+            committed(ready.commitIndex());
+        }
+        if (ready.members() != null) {
+            announce();
+            listener.membersChanged(ready.members());
+        }
+        reads.end(ready.reads());
+        for (Replicate intent : ready.replications()) {
+            feed.replicate(intent);
+        }
+        for (SendSnapshot intent : ready.snapshots()) {
+            snapshots.send(intent);
+        }
+    }
+
+    /** Tells members that have not been told yet that this group is open here. */
+    void announce() {
+        NodeSet members = core.configuration().members().without(host.nodeId());
+        host.announceOpen(group, members.minus(announcedTo));
+        announcedTo = members;
+    }
+
+    private void changeRole(SoftState state) {
+        boolean stands = isCandidate(state.role());
+        if (stands || isCandidate(role)) {
+            host.stands(group, stands);
+        }
+        role = state.role();
+        if (role != Role.FOLLOWER || state.leaderId() == RaftCore.NO_NODE) {
+            pace.stopFollowing();
+        }
+        succession.roleChanged();
+        snapshots.stop();
+        listener.roleChanged(state.role(), state.leaderId(), state.term());
+    }
+
+    private static boolean isCandidate(Role role) {
+        return role == Role.CANDIDATE || role == Role.PRE_CANDIDATE;
+    }
+
+    /** True if this replica has no leader and does not stand for election yet. */
+    boolean waitsForLeader() {
+        return role == Role.FOLLOWER && core.leaderId() == RaftCore.NO_NODE;
+    }
+
+    private void committed(long commitIndex) {
+        if (committedTerm == core.term()) {
+            wasUsed = true;
+            usedNanos = host.nanoTime();
+        }
+        committedTerm = core.term();
+        intake.reached(commitIndex);
+        listener.committed(commitIndex);
+        if (role == Role.LEADER) {
+            host.owesNotices(group, group.options().promptCommits());
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.flotilla.raft.host;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The memory for entries that the followers on one disk have received and not yet made durable. It exceeds its limit by one append at
+ * most, so a batch of any size gets through.
+ *
+ * <p>An acknowledgement invites the leader to send more. So as the memory fills, followers first wait here for a turn to acknowledge,
+ * and only later drop entries ({@link FollowerPace}). Thread-safe; takes no lock while nobody waits.
+ */
+@NullMarked
+public final class IntakeBudget {
+    /** Who is served first. Each has two marks, in sixteenths of the limit: from one it waits for turns, from the other it drops. */
+    enum Priority {
+        /** New entries of the metadata and the coordinators. */
+        INTERNAL(16, 16),
+        /** New entries of a group that takes little, which bulk writers must not delay. */
+        LIGHT(15, 15),
+        /** Other entries that a commit may wait for. */
+        COMMIT(10, 13),
+        /** Entries that the group has committed without this replica. */
+        CATCH_UP(4, 8);
+
+        private final int waitMark;
+        private final int dropMark;
+
+        Priority(int waitMark, int dropMark) {
+            this.waitMark = waitMark;
+            this.dropMark = dropMark;
+        }
+    }
+
+    /** A follower that waits for its turn. */
+    interface Waiter {
+        /** Called on any thread, under the budget's lock. The waiter must {@link IntakeBudget#unreserve} the bytes later. */
+        void granted(long reservedBytes);
+    }
+
+    /** A priority that the others keep above its mark still gets one byte for every so many that the disk writes. */
+    private static final int MIN_SHARE_DIVISOR = 8;
+
+    private final LongSupplier limitBytes;
+    private final LongConsumer onUse;
+    private final AtomicLong usedBytes = new AtomicLong();
+
+    /** One for each priority, in their order. */
+    private final List<Line> lines =
+            Arrays.stream(Priority.values()).map(Line::new).toList();
+
+    /** What followers have invited in their turns and not yet received. Written under the lock. */
+    private volatile long reservedBytes;
+
+    /**
+     * @param limitBytes read at every use, so it may change
+     * @param onUse gets every change of the bytes in use, on any thread
+     */
+    public IntakeBudget(LongSupplier limitBytes, LongConsumer onUse) {
+        this.onUse = onUse;
+        this.limitBytes = limitBytes;
+    }
+
+    /** Takes memory for an append, or returns false. */
+    boolean tryAcquire(Priority priority, int bytes) {
+        long below = Math.max(bytesAt(priority.waitMark), bytesAt(priority.dropMark) - bytes);
+        for (long used = usedBytes.get(); used < below; used = usedBytes.get()) {
+            if (usedBytes.compareAndSet(used, used + bytes)) {
+                onUse.accept(bytes);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void release(long bytes) {
+        usedBytes.addAndGet(-bytes);
+        onUse.accept(-bytes);
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).occupied) {
+                grant(bytes);
+                return;
+            }
+        }
+    }
+
+    /** Whether a follower needs a turn before it invites more entries. */
+    boolean mustWait(Priority priority) {
+        return lineOf(priority).occupied || !isBelowWaitMark(priority);
+    }
+
+    /** Queues a follower that expects so many bytes in its turn. One that already waits with this priority keeps its place. */
+    synchronized void await(Waiter waiter, Priority priority, long bytes) {
+        for (Line line : lines) {
+            if (line.priority == priority) {
+                line.waiters.put(waiter, bytes);
+                line.occupied = true;
+            } else {
+                line.remove(waiter);
+            }
+        }
+        grant(0);
+    }
+
+    /** Takes a follower out of the queue. Its turn may already be on the way to it. */
+    synchronized void cancel(Waiter waiter) {
+        lines.forEach(line -> line.remove(waiter));
+    }
+
+    /** The bytes of a turn have arrived, or are no longer expected. */
+    synchronized void unreserve(long bytes) {
+        reservedBytes -= bytes;
+        grant(0);
+    }
+
+    private synchronized void grant(long writtenBytes) {
+        for (Line line : lines) {
+            line.passedBytes = line.occupied ? line.passedBytes + writtenBytes : 0;
+            while (line.occupied) {
+                Map.Entry<Waiter, Long> first =
+                        line.waiters.entrySet().iterator().next();
+                Waiter waiter = first.getKey();
+                long bytes = first.getValue();
+                if (!isBelowWaitMark(line.priority) && line.passedBytes <= bytes * MIN_SHARE_DIVISOR) {
+                    break;
+                }
+                line.passedBytes = Math.max(0, line.passedBytes - bytes * MIN_SHARE_DIVISOR);
+                line.remove(waiter);
+                reservedBytes += bytes;
+                waiter.granted(bytes);
+            }
+        }
+    }
+
+    private boolean isBelowWaitMark(Priority priority) {
+        // The large turns of bulk writers must not hold up those who take little.
+        long invited = priority.waitMark < priority.dropMark ? reservedBytes : 0;
+        return usedBytes.get() + invited < bytesAt(priority.waitMark);
+    }
+
+    private long bytesAt(int mark) {
+        return Math.max(1, limitBytes.getAsLong() / 16 * mark);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The list is made from Priority.values().
+    private Line lineOf(Priority priority) {
+        return lines.get(priority.ordinal());
+    }
+
+    /** The followers that wait with one priority. Written under the budget's lock. */
+    private static final class Line {
+        final Priority priority;
+
+        /** The bytes that each expects, longest waiting first. */
+        final Map<Waiter, Long> waiters = new LinkedHashMap<>();
+
+        /** Whether there are {@link #waiters}. */
+        volatile boolean occupied;
+
+        /** What the disk wrote while this line waited, less what its turns have made up for. */
+        long passedBytes;
+
+        Line(Priority priority) {
+            this.priority = priority;
+        }
+
+        void remove(Waiter waiter) {
+            waiters.remove(waiter);
+            occupied = !waiters.isEmpty();
+        }
+    }
+}
