@@ -17,9 +17,10 @@
     @endif
     <section class="card">
       @if(model.rows().total() > 0)
+        <header><h2>${Formats.count(model.all().items().size(), "group")}</h2><span class="muted">${Formats.number(model.idleTimes().size())} idle</span></header>
         <div class="table"><table>
           <thead><tr>
-            <th>Group</th><th class="wide-only">Type</th><th>State</th><th class="num wide-only">Members</th>
+            <th>Group</th><th class="wide-only">Type</th><th>State</th><th class="num wide-only">Idle for</th><th class="num wide-only">Members</th>
             <th class="wide-only">Topics</th><th class="num">Lag</th><th class="wide-only trend-column">Trend</th>
           </tr></thead>
           <tbody>
@@ -28,6 +29,7 @@
               <td class="wrap"><a href="${Links.group(row.listed().id())}">${row.listed().id()}</a></td>
               <td class="wide-only">${row.listed().type().toString()}</td>
               <td>@template.groups.state(state = row.listed().state())</td>
+              <td class="num wide-only">${model.idle(row)}</td>
               @if(row.group() == null)
                 <td class="muted" colspan="4">No details</td>
               @else

@@ -21,12 +21,13 @@ public final class Amounts {
         return String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
     }
 
-    /** Returns a text such as {@code 40 s}, {@code 3 min} or {@code 2 h 5 min}. */
+    /** Returns a text such as {@code 40 s}, {@code 3 min}, {@code 2 h 5 min} or {@code 6 d 3 h}. */
     public static String duration(Duration duration) {
         if (duration.toSeconds() < 120) {
             return duration.toSeconds() + " s";
         }
-        return (duration.toHours() == 0 ? "" : duration.toHours() + " h ") + duration.toMinutesPart() + " min";
+        if (duration.toDays() >= 2) { return duration.toDays() + " d " + duration.toHoursPart() + " h"; }
+return (duration.toHours() == 0 ? "" : duration.toHours() + " h ") + duration.toMinutesPart() + " min";
     }
 
     /** Returns a text such as {@code 1 replica} or {@code 2 replicas}. */

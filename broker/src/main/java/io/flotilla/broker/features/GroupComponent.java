@@ -1,5 +1,9 @@
 package io.flotilla.broker.features;
 
+import io.flotilla.broker.api.group.ListIdleGroupsHandler;
+import java.util.concurrent.TimeUnit;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.coordinator.topic.ExpiryTime;
 import io.flotilla.broker.api.group.ConsumerGroupDescribeHandler;
 import io.flotilla.broker.api.group.ConsumerGroupHeartbeatHandler;
 import io.flotilla.broker.api.group.DeleteGroupsHandler;
@@ -52,6 +56,7 @@ public final class GroupComponent implements Component {
     private final List<Function<GroupContext, GroupType>> types;
     private final HeapBudget heap;
     private final GroupCoordinators groups;
+private final ExpiryTime retention = new ExpiryTime();
 
     public GroupComponent(BrokerParts parts) {
         this.parts = parts;
@@ -75,7 +80,7 @@ public final class GroupComponent implements Component {
                         "The heap at which this broker refuses new groups")
                 .follow(heap::limitBytes);
         this.groups = new GroupCoordinators(
-                GroupSettings.of(parts.config()),
+                GroupSettings.of(parts.config(), retention),
                 heap,
                 new GroupPlugins(
                         parts.metadata()::image, parts.environment().scheduler().blocking(), types),
@@ -142,7 +147,7 @@ public final class GroupComponent implements Component {
                 new OffsetCommitHandler(groups, metadata, this::caughtUp),
                 parts.upToDate(new OffsetFetchHandler(groups, metadata)),
                 new OffsetDeleteHandler(groups, metadata),
-                new ListGroupsHandler(groups),
+                new ListGroupsHandler(groups), new ListIdleGroupsHandler(groups, parts.environment().clock()),
                 new DescribeGroupsHandler(groups),
                 new DeleteGroupsHandler(groups));
     }
@@ -165,4 +170,8 @@ public final class GroupComponent implements Component {
     public void start() {
         groups.start();
     }
+
+@Override public void metadataChanged(MetadataImage image) {
+int minutes = parts.layers(image).value(GroupProperties.OFFSETS_RETENTION_MINUTES);
+retention.update(TimeUnit.MINUTES.toMillis(minutes), groups); }
 }

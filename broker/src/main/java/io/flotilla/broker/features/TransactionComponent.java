@@ -1,5 +1,7 @@
 package io.flotilla.broker.features;
 
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.coordinator.topic.ExpiryTime;
 import io.flotilla.broker.api.group.FindCoordinatorHandler;
 import io.flotilla.broker.api.txn.AddOffsetsToTxnHandler;
 import io.flotilla.broker.api.txn.AddPartitionsToTxnHandler;
@@ -56,13 +58,14 @@ public final class TransactionComponent implements Component {
     private final VerifiedAppends appends;
     private final MarkerWriter markers;
     private final PeriodicTask hangingCheck;
+private final ExpiryTime idExpiration = new ExpiryTime();
 
     public TransactionComponent(BrokerParts parts, GroupComponent groups) {
         Clock clock = parts.environment().clock();
         EventLoop loop = parts.metadataLoop();
         int nodeId = parts.config().nodeId();
         BrokerChannel channel = parts.controller()::askBroker;
-        TransactionSettings settings = TransactionSettings.of(parts.config());
+        TransactionSettings settings = TransactionSettings.of(parts.config(), idExpiration);
         this.parts = parts;
         this.groups = groups;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
@@ -186,7 +189,10 @@ public final class TransactionComponent implements Component {
         hangingCheck.start();
     }
 
-    @Override
+    @Override public void metadataChanged(MetadataImage image) {
+idExpiration.update(parts.layers(image).value(TransactionProperties.ID_EXPIRATION_MS), coordinators); }
+
+@Override
     public CompletableFuture<Void> stop() {
         hangingCheck.stop();
         return CompletableFuture.completedFuture(null);

@@ -118,6 +118,6 @@ final class CopiedOffsets {
                 && stored.offset() == source.offset()
                 && stored.metadata().equals(source.metadata())
                 && stored.topicId().equals(source.topicId())
-                && clock.millis() - stored.commitTimestamp() < settings.offsetsRetentionMs() / RENEWALS;
+                && clock.millis() - stored.commitTimestamp() < settings.offsetsRetentionMs().getAsLong() / RENEWALS;
     }
 }

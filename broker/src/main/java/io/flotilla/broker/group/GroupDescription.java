@@ -1,5 +1,9 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.group.classic.Member;
+import io.flotilla.broker.group.classic.Group;
+import java.util.ArrayList;
+import java.util.Objects;
 import io.flotilla.broker.group.classic.GroupState;
 import java.util.List;
 
@@ -20,4 +24,23 @@ public record GroupDescription(
             String clientHost,
             byte[] metadata,
             byte[] assignment) {}
+
+    static GroupDescription of(Group group) {
+        boolean stable = group.state() == GroupState.STABLE;
+        List<MemberDescription> members =
+                new ArrayList<>(group.members().size());
+        for (Member member : group.members()) {
+            members.add(new MemberDescription(
+                    member.id,
+                    member.instanceId,
+                    member.clientId,
+                    member.clientHost,
+                    stable ? member.metadata(group.protocol) : Member.NO_ASSIGNMENT,
+                    member.assignment));
+        }
+        return new GroupDescription(
+                group.id, group.state(), Objects.toString(group.protocolType, ""), stable ? Objects.toString(group.protocol, "") : "", members);
+    }
+
+
 }

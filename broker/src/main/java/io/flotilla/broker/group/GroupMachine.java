@@ -1,5 +1,6 @@
 package io.flotilla.broker.group;
 
+import java.util.Objects;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Outcome;
@@ -232,7 +233,7 @@ public final class GroupMachine implements CoordinatorMachine {
         List<ListedGroup> all = new ArrayList<>(groups.size());
         for (Group group : groups.values()) {
             if (ids.typeOf(group.id) == null) {
-                all.add(new ListedGroup(group.id, text(group.protocolType), group.state()));
+                all.add(new ListedGroup(group.id, Objects.toString(group.protocolType, ""), group.state()));
             }
         }
         for (GroupType type : ids.types()) {
@@ -241,10 +242,15 @@ public final class GroupMachine implements CoordinatorMachine {
         return Outcome.read(all);
     }
 
-    /** The classic group, or null if there is none of that name. */
+    /** Returns when each group was last used. */
+public Outcome<List<GroupActivity>> activity() { return Outcome.read(ids.all().stream().map(offsets::activity).toList()); }
+
+@Override public void expireNow() { retention.expire(); }
+
+/** The classic group, or null if there is none of that name. */
     public Outcome<GroupDescription> describe(String groupId) {
         Group group = groups.get(groupId);
-        return Outcome.read(group == null || ids.typeOf(groupId) != null ? null : describe(group));
+        return Outcome.read(group == null || ids.typeOf(groupId) != null ? null : GroupDescription.of(group));
     }
 
     /**
@@ -389,27 +395,6 @@ public final class GroupMachine implements CoordinatorMachine {
             rebalances.begin(group, reason, effects);
         }
         return effects.answer(null);
-    }
-
-    private static GroupDescription describe(Group group) {
-        boolean stable = group.state() == GroupState.STABLE;
-        List<GroupDescription.MemberDescription> members =
-                new ArrayList<>(group.members().size());
-        for (Member member : group.members()) {
-            members.add(new GroupDescription.MemberDescription(
-                    member.id,
-                    member.instanceId,
-                    member.clientId,
-                    member.clientHost,
-                    stable ? member.metadata(group.protocol) : Member.NO_ASSIGNMENT,
-                    member.assignment));
-        }
-        return new GroupDescription(
-                group.id, group.state(), text(group.protocolType), stable ? text(group.protocol) : "", members);
-    }
-
-    private static String text(String orNull) {
-        return orNull == null ? "" : orNull;
     }
 
     private record RebalanceKey(String groupId) {}

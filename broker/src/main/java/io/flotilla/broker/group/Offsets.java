@@ -1,5 +1,6 @@
 package io.flotilla.broker.group;
 
+import java.util.Objects;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
@@ -186,7 +187,16 @@ final class Offsets {
         return all;
     }
 
-    boolean hasPending(Group group) {
+    GroupActivity activity(String groupId) {
+Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
+GroupType type = ids.typeOf(groupId);
+boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
+long emptySince = type == null ? group.stateTimestamp() : type.emptySince(groupId);
+long lastUsedMs = hasMembers || hasPending(group) ? GroupActivity.IN_USE : Math.max(emptySince, group.offsets.lastCommitMs());
+return new GroupActivity(groupId, lastUsedMs, group.offsets.size());
+}
+
+boolean hasPending(Group group) {
         return !pending.keys(group.id).isEmpty();
     }
 
@@ -296,6 +306,6 @@ final class Offsets {
         if (offset.expireTimestamp() != CommittedOffset.NO_EXPIRY) {
             return now >= offset.expireTimestamp();
         }
-        return now - Math.max(emptySince, offset.commitTimestamp()) >= settings.offsetsRetentionMs();
+        return now - Math.max(emptySince, offset.commitTimestamp()) >= settings.offsetsRetentionMs().getAsLong();
     }
 }

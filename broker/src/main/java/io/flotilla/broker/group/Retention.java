@@ -51,13 +51,15 @@ final class Retention {
     /** Begins the regular checks. */
     void start() {
         timers.schedule(CHECK, settings.offsetsCheckIntervalMs(), () -> {
-            walk(this::expired);
+            expire();
             start();
             return Outcome.read(null);
         });
     }
 
-    void forgetTopics(Map<String, UUID> topics) {
+    void expire() { walk(this::expired); }
+
+void forgetTopics(Map<String, UUID> topics) {
         walk(group -> {
             List<MachineRecord> records = new ArrayList<>();
             topics.forEach((name, id) -> records.addAll(offsets.forgetTopic(group, name, id)));

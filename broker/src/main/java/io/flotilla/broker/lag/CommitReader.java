@@ -1,5 +1,10 @@
 package io.flotilla.broker.lag;
 
+import io.flotilla.broker.group.GroupActivity;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Set;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -16,11 +21,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Reads the progress of all groups that this broker coordinates. Thread-safe. */
+/** Reads the progress of the groups that this broker coordinates. Thread-safe. */
 public final class CommitReader {
     private static final String SHARE = "share";
 
-    /** What one coordinator knows. The offsets of share groups are with the share coordinators. */
+    /** Bounds the heap that one measurement takes for groups without members. */
+private static final int MAX_IDLE_OFFSETS = 250_000;
+
+/**
+ * The progress of the groups that were chosen.
+ *
+ * @param commits those of the most recently used groups first
+ * @param inUse the groups that have members
+ * @param omitted how many offsets the other groups have
+ */
+record Reading(List<Commit> commits, Set<String> inUse, int omitted) {}
+
+/** What one coordinator knows. The offsets of share groups are with the share coordinators. */
     private record Coordinated(List<Commit> commits, List<String> shareGroups) {}
 
     private final GroupCoordinators groups;
@@ -34,8 +51,25 @@ public final class CommitReader {
     }
 
     /** Completes on any thread. Fails while a group coordinator loads; leaves out share groups whose state is unavailable. */
-    CompletableFuture<List<Commit>> read() {
-        return groups.readAll(this::readMachine).thenCompose(all -> {
+    CompletableFuture<Reading> read() {
+return groups.readAll(GroupMachine::activity).thenCompose(all -> readRecent(all.stream().flatMap(List::stream)
+ .sorted(Comparator.comparingLong(GroupActivity::lastUsedMs).reversed().thenComparing(GroupActivity::groupId)).toList()));
+}
+
+private CompletableFuture<Reading> readRecent(List<GroupActivity> recentFirst) {
+Map<String, Integer> ranks = new HashMap<>();
+Set<String> inUse = new HashSet<>();
+long idleOffsets = 0;
+for (GroupActivity group : recentFirst) {
+ if (group.isInUse()) { inUse.add(group.groupId()); } else if (idleOffsets < MAX_IDLE_OFFSETS) { idleOffsets += group.offsets(); } else { break; }
+ ranks.put(group.groupId(), ranks.size());
+}
+int omitted = recentFirst.stream().skip(ranks.size()).mapToInt(GroupActivity::offsets).sum();
+Comparator<Commit> byRank = Comparator.comparingInt(commit -> ranks.getOrDefault(commit.group(), 0));
+return readGroups(ranks.keySet()).thenApply(commits -> new Reading(commits.stream().sorted(byRank).toList(), inUse, omitted));
+}
+
+private CompletableFuture<List<Commit>> readGroups(Set<String> chosen) { return groups.readAll(machine -> readMachine(machine, chosen)).thenCompose(all -> {
             List<String> shareGroups =
                     all.stream().flatMap(one -> one.shareGroups().stream()).toList();
             return PartitionCalls.gather(shareGroups, this::readShareGroup)
@@ -45,11 +79,12 @@ public final class CommitReader {
         });
     }
 
-    private Outcome<Coordinated> readMachine(GroupMachine machine) {
+    private Outcome<Coordinated> readMachine(GroupMachine machine, Set<String> chosen) {
         List<Commit> commits = new ArrayList<>();
         List<String> shareGroups = new ArrayList<>();
         for (ListedGroup group : machine.list().response()) {
-            if (group.type().equals(SHARE)) {
+            if (!chosen.contains(group.groupId())) { continue; }
+if (group.type().equals(SHARE)) {
                 shareGroups.add(group.groupId());
             } else {
                 machine.fetchAll(group.groupId(), false)

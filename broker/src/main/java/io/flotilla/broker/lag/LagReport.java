@@ -1,5 +1,6 @@
 package io.flotilla.broker.lag;
 
+import java.util.LinkedHashMap;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 /**
  * The result of one measurement. Immutable.
  *
- * @param topics by group and topic, without those that have a partition of unknown lag: a partial sum would look like progress
+ * @param topics the most recently used groups first, without those that have a partition of unknown lag: a partial sum would look like progress
  * @param unknown committed offsets whose lag is unknown
  * @param measuredMs milliseconds since the epoch; 0 before the first measurement
  */
@@ -22,7 +23,7 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
     record PartitionLag(int partition, long records, long seconds) {}
 
     /** The lag of a group in one topic. */
-    record TopicLag(String group, String topic, List<PartitionLag> partitions) {
+    record TopicLag(String group, boolean inUse, String topic, List<PartitionLag> partitions) {
         long records() {
             return partitions.stream().mapToLong(PartitionLag::records).sum();
         }
@@ -32,18 +33,17 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
         }
     }
 
-    static LagReport of(List<Commit> commits, Map<Position, Lag> lags, long nowMs) {
-        SortedMap<Commit, List<Commit>> byTopic =
-                new TreeMap<>(Comparator.comparing(Commit::group).thenComparing(Commit::topic));
-        commits.forEach(commit ->
-                byTopic.computeIfAbsent(commit, first -> new ArrayList<>()).add(commit));
+    static LagReport of(CommitReader.Reading reading, Map<Position, Lag> lags, long nowMs) {
+        Map<List<String>, List<Commit>> byTopic = new LinkedHashMap<>();
+for (Commit commit : reading.commits()) { byTopic.computeIfAbsent(List.of(commit.group(), commit.topic()), first -> new ArrayList<>()).add(commit); }
         List<TopicLag> topics = new ArrayList<>();
-        int unknown = 0;
+        int unknown = reading.omitted();
         for (List<Commit> ofTopic : byTopic.values()) {
             List<PartitionLag> partitions = measured(ofTopic, lags, nowMs);
             unknown += ofTopic.size() - partitions.size();
             if (partitions.size() == ofTopic.size()) {
-                topics.add(new TopicLag(ofTopic.get(0).group(), ofTopic.get(0).topic(), partitions));
+                Commit first = ofTopic.get(0);
+topics.add(new TopicLag(first.group(), reading.inUse().contains(first.group()), first.topic(), partitions));
             }
         }
         return new LagReport(topics, unknown, nowMs);

@@ -1,5 +1,6 @@
 package io.flotilla.broker.metrics;
 
+import java.util.EnumMap;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -14,18 +15,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** The series of {@link Family families} in one scrape. It keeps the first ones, up to a limit, and counts the rest. Not thread-safe. */
+/** The series of {@link Family families} in one scrape. It keeps them by priority and then in order, up to a limit, and counts the rest. Not thread-safe. */
 @NullMarked
 public final class Samples {
     /** Fits every topic name. A group id may have 32 kB, which each of its series would repeat. */
     private static final int MAX_LABEL_LENGTH = 255;
 
-    private record Sample(Labels labels, long value) {}
+    /** Which series a full scrape keeps, the most important first. */
+public enum Priority { ACTIVE, IDLE, PARTITION, PARTITION_LAG }
+
+private record Sample(Labels labels, long value) {}
+
+private record Candidate(List<Sample> family, Sample sample) {}
+
+/** No list is longer than the limit. */
+private final Map<Priority, List<Candidate>> candidates = new EnumMap<>(Priority.class);
+
 
     private final Map<Family, List<Sample>> families = new LinkedHashMap<>();
     private final int limit;
-    private int kept;
-    private int dropped;
+    private int added;
 
     Samples(List<Family> declared, int limit) {
         declared.forEach(family -> families.put(family, new ArrayList<>()));
@@ -33,18 +42,21 @@ public final class Samples {
     }
 
     /** Adds a series, with the values of the family's labels in their order. Each series may be added once. */
-    public void add(Family family, long value, String... labels) {
+    public void add(Family family, long value, String... labels) { add(Priority.ACTIVE, family, value, labels); }
+
+/** Adds a series that gives way to those of a higher priority. */
+public void add(Priority priority, Family family, long value, String... labels) {
         List<Sample> samples = families.get(family);
         if (samples == null) {
             throw new IllegalArgumentException(family.name() + " is not declared");
         }
-        if (kept == limit || isTooLong(labels)) {
-            dropped++;
-        } else {
-            kept++;
-            samples.add(new Sample(Labels.of(family.labels().toArray(String[]::new), labels), value));
-        }
-    }
+        added++;
+List<Candidate> peers = candidates.computeIfAbsent(priority, first -> new ArrayList<>());
+if (peers.size() < limit && !isTooLong(labels)) {
+peers.add(new Candidate(samples, new Sample(Labels.of(family.labels().toArray(String[]::new), labels), value))); } }
+
+/** Returns the most series that the scrape keeps. */
+public int limit() { return limit; }
 
     private static boolean isTooLong(String[] labels) {
         for (String label : labels) {
@@ -56,6 +68,9 @@ public final class Samples {
     }
 
     MetricSnapshots snapshots() {
+List<Candidate> kept = candidates.values().stream().flatMap(List::stream).limit(limit).toList();
+kept.forEach(candidate -> candidate.family().add(candidate.sample()));
+int dropped = added - kept.size();
         List<MetricSnapshot> snapshots = new ArrayList<>();
         families.forEach((family, samples) -> snapshots.add(snapshot(family, samples)));
         snapshots.add(snapshot(

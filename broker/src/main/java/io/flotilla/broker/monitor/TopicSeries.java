@@ -1,5 +1,6 @@
 package io.flotilla.broker.monitor;
 
+import io.flotilla.broker.metrics.Samples.Priority;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -81,9 +82,9 @@ public final class TopicSeries implements SeriesSource {
         local.sort(Comparator.comparingInt(replica -> replica.id().partition()));
         for (Replica replica : local) {
             String partition = String.valueOf(replica.id().partition());
-            samples.add(PARTITION_SIZE, replica.sizeBytes(), topic, partition);
-            samples.add(HIGH_WATERMARK, replica.highWatermark(), topic, partition);
-            samples.add(LEADING, replica.isLeading() ? 1 : 0, topic, partition);
+            samples.add(Priority.PARTITION, PARTITION_SIZE, replica.sizeBytes(), topic, partition);
+            samples.add(Priority.PARTITION, HIGH_WATERMARK, replica.highWatermark(), topic, partition);
+            samples.add(Priority.PARTITION, LEADING, replica.isLeading() ? 1 : 0, topic, partition);
         }
     }
 }

@@ -284,7 +284,9 @@ public final class TransactionMachine implements CoordinatorMachine {
         heap.close();
     }
 
-    private void scheduleTimeoutCheck() {
+    @Override public void expireNow() { scheduleExpiration(0); }
+
+private void scheduleTimeoutCheck() {
         timers.schedule("timeouts", services.settings().timeoutCheckIntervalMs(), () -> {
             scheduleTimeoutCheck();
             ongoing.forEach((id, transaction) -> {
@@ -321,7 +323,7 @@ public final class TransactionMachine implements CoordinatorMachine {
 
     private void scheduleExpiration(long delayMs) {
         timers.schedule("expiration", delayMs, () -> {
-            long limit = now() - services.settings().idExpirationMs();
+            long limit = now() - services.settings().idExpirationMs().getAsLong();
             List<MachineRecord> tombstones = transactions.entrySet().stream()
                     .filter(entry -> !entry.getValue().state().isInProgress()
                             && entry.getValue().updatedMs() <= limit)

@@ -1,5 +1,6 @@
 package io.flotilla.broker.txn;
 
+import java.util.function.LongSupplier;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.TransactionProperties;
 
@@ -10,13 +11,13 @@ import io.flotilla.broker.config.properties.TransactionProperties;
  * @param idExpirationMs how long an idle transactional id is kept
  */
 public record TransactionSettings(
-        int maxTimeoutMs, int timeoutCheckIntervalMs, int idExpirationMs, int expirationCheckIntervalMs) {
+        int maxTimeoutMs, int timeoutCheckIntervalMs, LongSupplier idExpirationMs, int expirationCheckIntervalMs) {
     /** Reads the broker's properties. */
-    public static TransactionSettings of(BrokerConfig config) {
+    public static TransactionSettings of(BrokerConfig config, LongSupplier idExpirationMs) {
         return new TransactionSettings(
                 config.get(TransactionProperties.MAX_TIMEOUT_MS),
                 config.get(TransactionProperties.TIMEOUT_CHECK_INTERVAL_MS),
-                config.get(TransactionProperties.ID_EXPIRATION_MS),
+                idExpirationMs,
                 config.get(TransactionProperties.EXPIRATION_CHECK_INTERVAL_MS));
     }
 }

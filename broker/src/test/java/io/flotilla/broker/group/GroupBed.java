@@ -160,7 +160,7 @@ public final class GroupBed {
     }
 
     private MachineHost<GroupMachine> host(int maxSize) {
-        GroupSettings settings = new GroupSettings(6_000, 300_000, maxSize, DELAY_MS, RETENTION_MS, CHECK_MS, 100);
+        GroupSettings settings = new GroupSettings(6_000, 300_000, maxSize, DELAY_MS, () -> RETENTION_MS, CHECK_MS, 100);
         return new MachineHost<>(
                 "offsets-0",
                 (term, timers, maxBatchBytes) -> new GroupMachine(

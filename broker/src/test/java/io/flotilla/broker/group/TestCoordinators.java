@@ -40,7 +40,7 @@ public final class TestCoordinators {
             }
         };
         GroupSettings settings =
-                new GroupSettings(6_000, 300_000, 100, 0, GroupBed.RETENTION_MS, GroupBed.CHECK_MS, 100);
+                new GroupSettings(6_000, 300_000, 100, 0, () -> GroupBed.RETENTION_MS, GroupBed.CHECK_MS, 100);
         groups = new GroupCoordinators(
                 settings,
                 heap,

@@ -356,7 +356,7 @@ class TransactionMachineTest {
 
     private MachineHost<TransactionMachine> newHost() {
         TransactionServices services = new TransactionServices(
-                new TransactionSettings(60_000, 1_000, EXPIRATION_MS, 10_000),
+                new TransactionSettings(60_000, 1_000, () -> EXPIRATION_MS, 10_000),
                 rules,
                 heap,
                 loop,

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "group",
         description = "List, describe, configure, seek and delete consumer, share and streams groups.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = GroupSeekCommand.class)
+        subcommands = {GroupDeleteCommand.class, GroupSeekCommand.class})
 public final class GroupCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -122,14 +122,6 @@ public final class GroupCommand implements Runnable {
         try (KafkaClient client = cluster.connect()) {
             new Configs(client).alter(Configs.Resource.GROUP, id, settings.change());
             settings.print(out());
-        }
-    }
-
-    @Command(name = "delete", description = "Delete a group that has no members, with its offsets.")
-    void delete(@Mixin BootstrapOption cluster, @Parameters(paramLabel = "GROUP", description = "Its id.") String id) {
-        try (KafkaClient client = cluster.connect()) {
-            new Groups(client).delete(id);
-            out().println("Deleted group " + id);
         }
     }
 

@@ -45,7 +45,7 @@ public final class TopicSelection {
             requireNames(spec, names);
             return names.stream().distinct().toList();
         }
-        List<Pattern> patterns = names.stream().map(this::compile).toList();
+        List<Pattern> patterns = names.stream().map(new Usage(spec)::pattern).toList();
         List<String> matches = new Topics(client)
                 .list().stream()
                         .filter(topic -> !topic.isInternal())
@@ -57,15 +57,6 @@ public final class TopicSelection {
                     + "; a pattern must match the whole name, as in 'orders.*'");
         }
         return matches;
-    }
-
-    private Pattern compile(String pattern) {
-        try {
-            return Pattern.compile(pattern);
-        } catch (PatternSyntaxException e) {
-            throw new ParameterException(
-                    spec.commandLine(), "'" + pattern + "' is not a valid regular expression: " + e.getDescription());
-        }
     }
 
     /** Refuses a setting that has lost its option, before the command changes the topics in front of it. */
@@ -93,24 +84,4 @@ public final class TopicSelection {
         return false;
     }
 
-    /** Runs an action for each topic. If the cluster refuses some, it tries the others, and fails at the end. */
-    public static void forEach(CommandSpec command, List<String> topics, Consumer<String> action) {
-        PrintWriter err = command.commandLine().getErr();
-        List<String> failed = new ArrayList<>();
-        for (String topic : topics) {
-            try {
-                action.accept(topic);
-            } catch (ClientException e) {
-                if (topics.size() == 1 || e.isAuthenticationFailure()) {
-                    throw e;
-                }
-                String.valueOf(e.getMessage()).lines().forEach(line -> err.println("flotilla: " + line));
-                failed.add(topic);
-            }
-        }
-        if (!failed.isEmpty()) {
-            throw new CommandException(
-                    failed.size() + " of " + topics.size() + " topics failed: " + String.join(", ", failed));
-        }
-    }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.TopicSelection;
@@ -74,7 +75,7 @@ final class TopicAlterCommand implements Runnable {
                 return;
             }
             Set<TopicPartition> moving = new LinkedHashSet<>();
-            TopicSelection.forEach(spec, topics, topic -> {
+            Bulk.forEach(spec, "topics", topics, topic -> {
                 TopicChange change = TopicChange.plan(client, topic, settings.change(), partitions, replicationFactor);
                 change.apply();
                 print(topic, change);

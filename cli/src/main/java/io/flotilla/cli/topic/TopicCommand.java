@@ -1,5 +1,6 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.SettingOptions;
@@ -80,7 +81,7 @@ public final class TopicCommand implements Runnable {
         TopicSelection.requireNames(usage.command(), names);
         Map<String, String> settings = configs == null ? Map.of() : usage.plain(configs);
         try (KafkaClient client = cluster.connect()) {
-            TopicSelection.forEach(spec, names.stream().distinct().toList(), name -> {
+            Bulk.forEach(spec, "topics", names.stream().distinct().toList(), name -> {
                 CreateTopicsResponse.Topic created =
                         new Topics(client).create(name, partitions, replicationFactor, settings);
                 out().printf(
@@ -141,7 +142,7 @@ public final class TopicCommand implements Runnable {
             List<String> names = selection.resolve(client);
             List<Object> described = new ArrayList<>();
             try {
-                TopicSelection.forEach(spec, names, name -> {
+                Bulk.forEach(spec, "topics", names, name -> {
                     if (!json && !name.equals(names.get(0))) {
                         out().println();
                     }
@@ -215,7 +216,7 @@ public final class TopicCommand implements Runnable {
                             + "\nnothing was deleted; add --force to delete it anyway");
                 }
             }
-            TopicSelection.forEach(spec, names, name -> {
+            Bulk.forEach(spec, "topics", names, name -> {
                 topics.delete(name);
                 out().println("Deleted topic " + name);
             });

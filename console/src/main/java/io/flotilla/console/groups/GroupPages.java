@@ -1,5 +1,7 @@
 package io.flotilla.console.groups;
 
+import io.flotilla.client.Amounts;
+import java.time.Duration;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupType;
@@ -27,7 +29,9 @@ public final class GroupPages {
     public record Row(Listed listed, @Nullable Group group, Trend trend) {}
 
     /** A page of the groups that match the filters, and all that were listed. */
-    public record Listing(Paging<Row> rows, Partial<Listed> all) {}
+    public record Listing(Paging<Row> rows, Partial<Listed> all, Map<String, Duration> idleTimes) {
+/** Writes how long a group has had no member and no commit. */
+public String idle(Row row) { Duration time = idleTimes.get(row.listed().id()); return time == null ? "–" : Amounts.duration(time); } }
 
     /** One group with its recent lag. */
     public record Details(Group group, Trend trend) {}
@@ -75,7 +79,7 @@ public final class GroupPages {
         List<Row> rows = page.items().stream()
                 .map(listed -> row(visit, listed, described.get(listed.id())))
                 .toList();
-        return visit.page("groups/list", new Listing(page.with(rows), all));
+        return visit.page("groups/list", new Listing(page.with(rows), all, groups.idleTimes().byGroup()));
     }
 
     private static List<Listed> matching(Visit visit, List<Listed> groups) {

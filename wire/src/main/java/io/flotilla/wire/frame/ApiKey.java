@@ -1,5 +1,6 @@
 package io.flotilla.wire.frame;
 
+import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
@@ -210,6 +211,7 @@ public enum ApiKey {
     WRITE_SHARE_STATE(WriteShareStateRequest.API),
     SHARE_OFFSETS(ShareOffsetsRequest.API),
     LIST_BLOCKED_QUEUES(ListBlockedQueuesRequest.API),
+    LIST_IDLE_GROUPS(ListIdleGroupsRequest.API),
     LIST_SAVED_TOPICS(ListSavedTopicsRequest.API),
     RESTORE_TOPIC(RestoreTopicRequest.API),
     VERIFY_REMOTE(VerifyRemoteRequest.API),

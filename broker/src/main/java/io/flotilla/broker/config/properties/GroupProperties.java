@@ -29,7 +29,7 @@ public final class GroupProperties {
 
     public static final Property<Integer> OFFSETS_RETENTION_MINUTES = Property.integer("offsets.retention.minutes")
             .range(1, INT_MAX)
-            .byDefault("10080")
+            .byDefault("10080").changeable()
             .doc("Offsets of a group without members are forgotten after this, in minutes.");
 
     public static final Property<Long> OFFSETS_RETENTION_CHECK_MS = Property.longInteger(

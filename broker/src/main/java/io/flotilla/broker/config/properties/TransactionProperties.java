@@ -27,7 +27,7 @@ public final class TransactionProperties {
 
     public static final Property<Integer> ID_EXPIRATION_MS = Property.integer("transactional.id.expiration.ms")
             .range(1, Integer.MAX_VALUE)
-            .byDefault("604800000")
+            .byDefault("604800000").changeable()
             .doc("The coordinator removes a transactional id that has been idle for this long, in milliseconds.");
 
     public static final Property<Integer> EXPIRATION_CHECK_INTERVAL_MS = Property.integer(

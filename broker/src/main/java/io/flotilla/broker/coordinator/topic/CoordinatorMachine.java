@@ -11,4 +11,7 @@ public interface CoordinatorMachine extends StateMachine {
     default Outcome<?> topicsDeleted(Map<String, UUID> topics) {
         return Outcome.read(null);
     }
+
+/** Starts to remove expired state without waiting for the next regular check. */
+default void expireNow() {}
 }

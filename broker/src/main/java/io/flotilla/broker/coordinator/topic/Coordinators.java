@@ -206,7 +206,12 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         return partitionOf(key, topic == null ? partitionsIfMissing : topic.partitions());
     }
 
-    /** Requests the topic's creation, without waiting for it. */
+    /** Makes the active machines apply a shorter expiry time at once. */
+public final void expireNow() {
+slots.values().forEach(slot -> slot.host().execute(machine -> { machine.expireNow(); return Outcome.read(null); }));
+}
+
+/** Requests the topic's creation, without waiting for it. */
     public final void createTopic() {
         createTopic.run();
     }

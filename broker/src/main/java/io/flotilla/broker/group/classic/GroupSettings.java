@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.classic;
 
+import java.util.function.LongSupplier;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.GroupProperties;
 import java.util.concurrent.TimeUnit;
@@ -20,17 +21,17 @@ public record GroupSettings(
         int maxSessionTimeoutMs,
         int maxSize,
         int initialRebalanceDelayMs,
-        long offsetsRetentionMs,
+        LongSupplier offsetsRetentionMs,
         long offsetsCheckIntervalMs,
         int offsetMetadataMaxBytes) {
     /** The settings of a broker's configuration. */
-    public static GroupSettings of(BrokerConfig config) {
+    public static GroupSettings of(BrokerConfig config, LongSupplier offsetsRetentionMs) {
         return new GroupSettings(
                 config.get(GroupProperties.MIN_SESSION_TIMEOUT_MS),
                 config.get(GroupProperties.MAX_SESSION_TIMEOUT_MS),
                 config.get(GroupProperties.MAX_SIZE),
                 config.get(GroupProperties.INITIAL_REBALANCE_DELAY_MS),
-                TimeUnit.MINUTES.toMillis(config.get(GroupProperties.OFFSETS_RETENTION_MINUTES)),
+                offsetsRetentionMs,
                 config.get(GroupProperties.OFFSETS_RETENTION_CHECK_MS),
                 config.get(GroupProperties.OFFSET_METADATA_MAX_BYTES));
     }

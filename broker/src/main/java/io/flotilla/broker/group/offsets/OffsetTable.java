@@ -13,7 +13,12 @@ public final class OffsetTable {
     /** The sum of {@link #topicBytes} and {@link CommittedOffset#heapBytes} over {@link #topics}. */
     private long heapBytes;
 
-    public boolean isEmpty() {
+    private long lastCommitMs;
+
+/** Returns the time of the latest commit, in milliseconds since the epoch; 0 if there was none. */
+public long lastCommitMs() { return lastCommitMs; }
+
+public boolean isEmpty() {
         return topics.isEmpty();
     }
 
@@ -32,7 +37,8 @@ public final class OffsetTable {
 
     public void put(String topic, int partition, CommittedOffset offset) {
         heapBytes += growth(topic, partition, offset);
-        topics.computeIfAbsent(topic, name -> new TreeMap<>()).put(partition, offset);
+        lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
+topics.computeIfAbsent(topic, name -> new TreeMap<>()).put(partition, offset);
     }
 
     /** Estimates the heap that {@link #put} would add. */

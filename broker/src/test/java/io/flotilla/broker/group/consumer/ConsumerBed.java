@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.consumer;
 
+import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.MachineHost;
@@ -95,7 +96,7 @@ final class ConsumerBed {
                 metadata::image,
                 background::add,
                 List.of(context -> new ConsumerGroups(context, ConsumerSettings.of(config))));
-        return new GroupMachine(GroupSettings.of(config), loop, random, timers, () -> 1 << 20, heap, plugins);
+        return new GroupMachine(GroupSettings.of(config, () -> 60_000L * config.get(GroupProperties.OFFSETS_RETENTION_MINUTES)), loop, random, timers, () -> 1 << 20, heap, plugins);
     }
 
     void failOver() {

@@ -141,7 +141,7 @@ class ShareGroupReplayTest {
                 Runnable::run,
                 List.of(context -> new ShareGroups(context, RULES, id -> CompletableFuture.completedFuture(null))));
         return new GroupMachine(
-                new GroupSettings(6_000, 300_000, 10, 0, 60_000, 60_000, 100),
+                new GroupSettings(6_000, 300_000, 10, 0, () -> 60_000, 60_000, 100),
                 loop,
                 null,
                 timers,

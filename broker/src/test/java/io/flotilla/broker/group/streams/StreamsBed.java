@@ -198,7 +198,7 @@ final class StreamsBed {
     }
 
     private MachineHost<GroupMachine> newHost() {
-        GroupSettings settings = new GroupSettings(6_000, 300_000, 10, 0, 3_600_000, 60_000, 100);
+        GroupSettings settings = new GroupSettings(6_000, 300_000, 10, 0, () -> 3_600_000, 60_000, 100);
         GroupPlugins plugins = new GroupPlugins(
                 () -> metadata.image(),
                 loop,

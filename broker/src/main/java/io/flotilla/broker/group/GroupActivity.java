@@ -1,0 +1,16 @@
+package io.flotilla.broker.group;
+
+import org.jspecify.annotations.NullMarked;
+/**
+ * When a group was last used.
+ *
+ * @param lastUsedMs its last commit or member, in milliseconds since the epoch; 0 if unknown, and {@link #IN_USE} while it has members or
+ *     offsets in an open transaction
+ * @param offsets how many committed offsets it has
+ */
+@NullMarked
+public record GroupActivity(String groupId, long lastUsedMs, int offsets) {
+    public static final long IN_USE = Long.MAX_VALUE;
+
+    public boolean isInUse() { return lastUsedMs == IN_USE; }
+}

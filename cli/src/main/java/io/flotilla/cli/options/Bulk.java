@@ -1,0 +1,45 @@
+package io.flotilla.cli.options;
+
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import org.jspecify.annotations.NullMarked;
+import java.util.function.Consumer;
+import java.util.List;
+import java.util.ArrayList;
+import java.io.PrintWriter;
+import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.client.topics.Topics;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Amounts;
+import com.google.re2j.PatternSyntaxException;
+import com.google.re2j.Pattern;
+/** Applies a command to several topics or groups. */
+@NullMarked
+public final class Bulk {
+private Bulk() {}
+
+    /** Runs an action for each name. If the cluster refuses some, it tries the others, and fails at the end. */
+    public static void forEach(CommandSpec command, String plural, List<String> names, Consumer<String> action) {
+        PrintWriter err = command.commandLine().getErr();
+        List<String> failed = new ArrayList<>();
+        for (String name : names) {
+            try {
+                action.accept(name);
+            } catch (ClientException e) {
+                if (names.size() == 1 || e.isAuthenticationFailure()) {
+                    throw e;
+                }
+                String.valueOf(e.getMessage()).lines().forEach(line -> err.println("flotilla: " + line));
+                failed.add(name);
+            }
+        }
+        if (!failed.isEmpty()) {
+            throw new CommandException(
+                    failed.size() + " of " + names.size() + " " + plural + " failed: " + String.join(", ", failed));
+        }
+    }
+}
