@@ -127,6 +127,22 @@ groups:
           summary: A broker will soon refuse new groups or transactional ids
           description: "Delete unused groups, let offsets and transactional ids expire sooner, or add heap."
 
+      - alert: FlotillaCoordinatorCannotTakeOver
+        expr: flotilla_coordinator_takeover_shortfall_bytes > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A broker would refuse new groups or transactional ids if another stopped
+          description: "flotilla cluster health names the largest holders. Delete unused groups, shorten expiry times, or add heap."
+
+      - alert: FlotillaMemoryPoolRefusing
+        expr: increase(flotilla_memory_pool_refusals_total[5m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A broker refuses work because a memory pool is full
+          description: "flotilla cluster health names the pool and the remedy."
+
       - alert: FlotillaObjectStoreUnreachable
         expr: flotilla_remote_store_reachable == 0 and increase(flotilla_remote_write_errors_total[5m]) > 0
         for: 5m

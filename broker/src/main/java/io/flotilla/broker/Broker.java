@@ -25,6 +25,7 @@ import io.flotilla.broker.features.ListenerComponent;
 import io.flotilla.broker.features.LogDirComponent;
 import io.flotilla.broker.features.MaintenanceComponent;
 import io.flotilla.broker.features.MemoryComponent;
+import io.flotilla.broker.features.MemoryHealthComponent;
 import io.flotilla.broker.features.MetricsComponent;
 import io.flotilla.broker.features.MirrorComponent;
 import io.flotilla.broker.features.MirrorLinkComponent;
@@ -137,6 +138,7 @@ public final class Broker {
         all.add(groups);
         all.add(new StreamsGroupComponent(parts, groups));
         all.add(transactions);
+        all.add(new MemoryHealthComponent(parts, groups, transactions));
         ShareStateComponent shareState = new ShareStateComponent(parts, groups);
         all.add(shareState);
         all.add(new ShareComponent(parts, shareState.store()));

@@ -26,8 +26,10 @@ public final class Amounts {
         if (duration.toSeconds() < 120) {
             return duration.toSeconds() + " s";
         }
-        if (duration.toDays() >= 2) { return duration.toDays() + " d " + duration.toHoursPart() + " h"; }
-return (duration.toHours() == 0 ? "" : duration.toHours() + " h ") + duration.toMinutesPart() + " min";
+        if (duration.toDays() >= 2) {
+            return duration.toDays() + " d " + duration.toHoursPart() + " h";
+        }
+        return (duration.toHours() == 0 ? "" : duration.toHours() + " h ") + duration.toMinutesPart() + " min";
     }
 
     /** Returns a text such as {@code 1 replica} or {@code 2 replicas}. */

@@ -39,7 +39,8 @@ class AuthorizationMatrixTest {
             ApiKey.GET_TELEMETRY_SUBSCRIPTIONS,
             ApiKey.PUSH_TELEMETRY,
             ApiKey.LIST_BLOCKED_QUEUES,
-            ApiKey.LIST_GROUPS, ApiKey.LIST_IDLE_GROUPS,
+            ApiKey.LIST_GROUPS,
+            ApiKey.LIST_IDLE_GROUPS,
             ApiKey.LIST_TRANSACTIONS);
 
     @RegisterExtension

@@ -240,14 +240,17 @@ class MetricsTest {
                 .containsEntry(DROPPED, 0L);
     }
 
-    @Test void abandonedGroupsGiveWayToTopicsAndToRecentGroups() throws IOException {
-start(Map.of("metrics.max.series", "20"), 2, 4, 5);
-for (int run = 0; run < 30; run++) { commit("abandoned-" + run, 0); }
-commit("g", 0);
-assertThat(scrape(2)).containsKeys(LAG_RECORDS, SIZE).containsEntry(DROPPED, 51L);
-}
+    @Test
+    void abandonedGroupsGiveWayToTopicsAndToRecentGroups() throws IOException {
+        start(Map.of("metrics.max.series", "20"), 2, 4, 5);
+        for (int run = 0; run < 30; run++) {
+            commit("abandoned-" + run, 0);
+        }
+        commit("g", 0);
+        assertThat(scrape(2)).containsKeys(LAG_RECORDS, SIZE).containsEntry(DROPPED, 51L);
+    }
 
-@Test
+    @Test
     void groupIdsAreEscapedAndOverlongOnesDropped() throws IOException {
         start(Map.of("metrics.per.partition.enable", "true"), 4);
         commit("a\"\n", 0);

@@ -43,6 +43,7 @@ import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeMemoryRequest;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
@@ -664,6 +665,10 @@ final class RequiredRights {
                         "DescribeClientMetrics",
                         (topic, version) ->
                                 DescribeClientMetricsRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "DescribeMemory",
+                        (topic, version) -> DescribeMemoryRequest.builder().build(),
                         cluster(DESCRIBE)),
                 row(
                         "DescribeTraffic",

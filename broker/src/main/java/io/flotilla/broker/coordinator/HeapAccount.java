@@ -1,45 +1,100 @@
 package io.flotilla.broker.coordinator;
 
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.broker.security.Principal;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** One machine's part of a {@link HeapBudget}, in bytes. Runs on the partition's loop. */
+/** One machine's part of a {@link StateMemory}: the bytes and the holder of each group or transactional id. Runs on the partition's loop. */
 @NullMarked
 public final class HeapAccount {
-    private final HeapBudget budget;
-    private long bytes;
+    /** What the account itself takes for each id. */
+    private static final int ENTRY_BYTES = 64;
 
-    public HeapAccount(HeapBudget budget) {
-        this.budget = budget;
+    private final StateMemory memory;
+
+    /** No entry has 0 bytes. */
+    private final Map<String, Charge> charges = new HashMap<>();
+
+    // The subject and the sender of the latest command that named both.
+    private @Nullable String calledId;
+    private @Nullable Principal caller;
+
+    private static final class Charge {
+        Holder holder;
+        long bytes;
+
+        Charge(Holder holder) {
+            this.holder = holder;
+        }
+    }
+
+    public HeapAccount(StateMemory memory) {
+        this.memory = memory;
+    }
+
+    /** Names the sender of the command that runs next. An id belongs to the first principal that uses it on this machine. */
+    public void calledBy(String id, @Nullable Principal principal) {
+        calledId = id;
+        caller = principal;
+        Charge charge = charges.get(id);
+        if (charge != null && charge.holder.principal() == null) {
+            memory.attribute(charge.holder, -charge.bytes - ENTRY_BYTES);
+            charge.holder = holderOf(id);
+            memory.attribute(charge.holder, charge.bytes + ENTRY_BYTES);
+        }
+    }
+
+    /** Returns the sender of the running command for this id, if known. */
+    public @Nullable Principal caller(String id) {
+        return id.equals(calledId) ? caller : null;
     }
 
     /**
-     * Checks that a new or existing group or transactional id may grow. Counts nothing.
+     * Checks that a new or existing id may grow. Counts nothing.
      *
      * @throws CoordinatorException COORDINATOR_NOT_AVAILABLE, which clients retry
      */
-    public void require(long growth, boolean isNew) {
-        if (!budget.hasRoom(growth, isNew)) {
-            throw new CoordinatorException(ErrorCode.COORDINATOR_NOT_AVAILABLE, budget.reportRefusal());
+    public void require(String id, long growth, boolean isNew) {
+        if (growth <= 0 || memory.isWithinLimit(growth)) {
+            return;
+        }
+        Charge charge = charges.getOrDefault(id, new Charge(Holder.of(caller(id), id)));
+        boolean admitted = isNew
+                ? memory.admitsNew(charge.holder, growth)
+                : memory.admitsExisting(charge.holder, charge.bytes, growth);
+        if (!admitted) {
+            throw memory.refuse(growth);
         }
     }
 
-    /** Counts what the machine has stored, or has dropped if negative. */
-    public void add(long growth) {
-        if (growth != 0) {
-            bytes += growth;
-            budget.add(growth);
+    /** Counts what the machine has stored for an id, or has dropped if negative. */
+    public void add(String id, long growth) {
+        if (growth == 0) {
+            return;
         }
+        int idsBefore = charges.size();
+        Charge charge = charges.computeIfAbsent(id, first -> new Charge(holderOf(id)));
+        charge.bytes += growth;
+        if (charge.bytes == 0) {
+            charges.remove(id);
+        }
+        memory.add(charge.holder, growth + (long) ENTRY_BYTES * (charges.size() - idsBefore));
     }
 
-    /** Follows {@link StateMachine#loaded}. */
+    /** Follows {@link StateMachine#loaded}. No limit can refuse stored state, so it must not use up the reserve. */
     public void loaded() {
-        budget.loaded();
+        memory.admitAll();
     }
 
     /** Frees everything, for {@link StateMachine#unloaded}. */
     public void close() {
-        add(-bytes);
+        charges.values().forEach(charge -> memory.add(charge.holder, -charge.bytes - ENTRY_BYTES));
+        charges.clear();
+    }
+
+    private Holder holderOf(String id) {
+        return memory.intern(Holder.of(caller(id), id));
     }
 }

@@ -1,9 +1,5 @@
 package io.flotilla.broker.features;
 
-import io.flotilla.broker.api.group.ListIdleGroupsHandler;
-import java.util.concurrent.TimeUnit;
-import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.coordinator.topic.ExpiryTime;
 import io.flotilla.broker.api.group.ConsumerGroupDescribeHandler;
 import io.flotilla.broker.api.group.ConsumerGroupHeartbeatHandler;
 import io.flotilla.broker.api.group.DeleteGroupsHandler;
@@ -12,6 +8,7 @@ import io.flotilla.broker.api.group.HeartbeatHandler;
 import io.flotilla.broker.api.group.JoinGroupHandler;
 import io.flotilla.broker.api.group.LeaveGroupHandler;
 import io.flotilla.broker.api.group.ListGroupsHandler;
+import io.flotilla.broker.api.group.ListIdleGroupsHandler;
 import io.flotilla.broker.api.group.OffsetCommitHandler;
 import io.flotilla.broker.api.group.OffsetDeleteHandler;
 import io.flotilla.broker.api.group.OffsetFetchHandler;
@@ -20,6 +17,8 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.coordinator.StateMemory;
+import io.flotilla.broker.coordinator.topic.ExpiryTime;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.group.GroupContext;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -28,10 +27,10 @@ import io.flotilla.broker.group.GroupType;
 import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.group.consumer.ConsumerSettings;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.HeapShare;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -40,8 +39,8 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.wire.message.ApiMessage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -54,21 +53,16 @@ public final class GroupComponent implements Component {
     private final BrokerParts parts;
     private final InternalTopics internalTopics;
     private final List<Function<GroupContext, GroupType>> types;
-    private final HeapBudget heap;
+    private final StateMemory heap;
     private final GroupCoordinators groups;
-private final ExpiryTime retention = new ExpiryTime();
+    private final ExpiryTime retention = new ExpiryTime();
 
     public GroupComponent(BrokerParts parts) {
         this.parts = parts;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.types = groupTypes();
-        this.heap = new HeapBudget(
-                Objects.requireNonNullElse(
-                        parts.config().get(GroupProperties.MAX_HEAP_BYTES), HeapShare.GROUPS.bytes()),
-                "Groups and their offsets",
-                "New groups must wait. Delete unused groups, or raise the heap or "
-                        + GroupProperties.MAX_HEAP_BYTES.name() + ".",
-                parts.environment().clock());
+        this.heap =
+                new StateMemory(parts.memory().pool(Pool.GROUPS), parts.memory().sizeBytes(Pool.Area.HEAP));
         parts.metrics()
                 .gauge(
                         "flotilla_group_coordinator_heap_bytes",
@@ -109,8 +103,8 @@ private final ExpiryTime retention = new ExpiryTime();
         types.add(type);
     }
 
-    /** Returns the budget of groups, which the state of share partitions uses too. */
-    HeapBudget heap() {
+    /** Returns the memory of groups, which the state of share partitions uses too. */
+    StateMemory heap() {
         return heap;
     }
 
@@ -147,7 +141,8 @@ private final ExpiryTime retention = new ExpiryTime();
                 new OffsetCommitHandler(groups, metadata, this::caughtUp),
                 parts.upToDate(new OffsetFetchHandler(groups, metadata)),
                 new OffsetDeleteHandler(groups, metadata),
-                new ListGroupsHandler(groups), new ListIdleGroupsHandler(groups, parts.environment().clock()),
+                new ListGroupsHandler(groups),
+                new ListIdleGroupsHandler(groups, parts.environment().clock()),
                 new DescribeGroupsHandler(groups),
                 new DeleteGroupsHandler(groups));
     }
@@ -171,7 +166,9 @@ private final ExpiryTime retention = new ExpiryTime();
         groups.start();
     }
 
-@Override public void metadataChanged(MetadataImage image) {
-int minutes = parts.layers(image).value(GroupProperties.OFFSETS_RETENTION_MINUTES);
-retention.update(TimeUnit.MINUTES.toMillis(minutes), groups); }
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        int minutes = parts.layers(image).value(GroupProperties.OFFSETS_RETENTION_MINUTES);
+        retention.update(TimeUnit.MINUTES.toMillis(minutes), groups);
+    }
 }

@@ -30,17 +30,13 @@ public final class MetricsComponent implements Component {
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
         CommitReader commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata());
-        
+
         boolean perPartition = parts.config().get(MetricsProperties.PER_PARTITION);
         GroupLag lag = new GroupLag(commits, probe, loop, parts.environment().clock(), parts.metrics(), perPartition);
-TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
+        TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()
                 .series(
-                        List.of(
-                                new GroupCounts(groups.coordinators()),
-                                mirrors,
-                                lag,
-                                topics),
+                        List.of(new GroupCounts(groups.coordinators()), mirrors, lag, topics),
                         parts.config().get(MetricsProperties.MAX_SERIES));
     }
 

@@ -1,7 +1,5 @@
 package io.flotilla.broker.features;
 
-import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.coordinator.topic.ExpiryTime;
 import io.flotilla.broker.api.group.FindCoordinatorHandler;
 import io.flotilla.broker.api.txn.AddOffsetsToTxnHandler;
 import io.flotilla.broker.api.txn.AddPartitionsToTxnHandler;
@@ -18,16 +16,18 @@ import io.flotilla.broker.config.properties.TransactionProperties;
 import io.flotilla.broker.controller.client.InternalTopics;
 import io.flotilla.broker.controller.client.ProducerIds;
 import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.topic.BrokerChannel;
+import io.flotilla.broker.coordinator.topic.ExpiryTime;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.HeapShare;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.InternalTopic;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
@@ -41,7 +41,6 @@ import io.flotilla.broker.txn.partition.MarkerWriter;
 import io.flotilla.broker.txn.partition.VerifiedAppends;
 import io.flotilla.log.model.LogId;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
@@ -53,12 +52,13 @@ public final class TransactionComponent implements Component {
     private final InternalTopics internalTopics;
     private final ProducerIds producerIds;
     private final FeatureGate gate;
+    private final StateMemory heap;
     private final TransactionCoordinators coordinators;
     private final TransactionVerifier verifier;
     private final VerifiedAppends appends;
     private final MarkerWriter markers;
     private final PeriodicTask hangingCheck;
-private final ExpiryTime idExpiration = new ExpiryTime();
+    private final ExpiryTime idExpiration = new ExpiryTime();
 
     public TransactionComponent(BrokerParts parts, GroupComponent groups) {
         Clock clock = parts.environment().clock();
@@ -68,6 +68,7 @@ private final ExpiryTime idExpiration = new ExpiryTime();
         TransactionSettings settings = TransactionSettings.of(parts.config(), idExpiration);
         this.parts = parts;
         this.groups = groups;
+        this.heap = stateMemory(parts);
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.producerIds = new ProducerIds(loop, nodeId, parts.controller());
         // A broker of format version 1 cannot read what transactions write.
@@ -75,7 +76,7 @@ private final ExpiryTime idExpiration = new ExpiryTime();
         TransactionServices services = new TransactionServices(
                 settings,
                 parts.rules().transactions(),
-                heapBudget(parts),
+                heap,
                 clock,
                 producerIds::next,
                 new MarkerSender(
@@ -111,14 +112,9 @@ private final ExpiryTime idExpiration = new ExpiryTime();
                 () -> gate.isOpen() ? hanging.check(intervalMs) : CompletableFuture.completedFuture(null));
     }
 
-    private static HeapBudget heapBudget(BrokerParts parts) {
-        HeapBudget heap = new HeapBudget(
-                Objects.requireNonNullElse(
-                        parts.config().get(TransactionProperties.MAX_HEAP_BYTES), HeapShare.TRANSACTIONAL_IDS.bytes()),
-                "Transactional ids",
-                "New ids must wait. Reuse ids, lower " + TransactionProperties.ID_EXPIRATION_MS.name()
-                        + ", or raise the heap or " + TransactionProperties.MAX_HEAP_BYTES.name() + ".",
-                parts.environment().clock());
+    private static StateMemory stateMemory(BrokerParts parts) {
+        StateMemory heap = new StateMemory(
+                parts.memory().pool(Pool.TRANSACTIONAL_IDS), parts.memory().sizeBytes(Pool.Area.HEAP));
         parts.metrics()
                 .gauge(
                         "flotilla_transaction_coordinator_heap_bytes",
@@ -135,6 +131,10 @@ private final ExpiryTime idExpiration = new ExpiryTime();
     @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and clients retry until the topic exists.
     private void createTopic() {
         internalTopics.ensure(TransactionCoordinators.TOPIC);
+    }
+
+    StateMemory heap() {
+        return heap;
     }
 
     public VerifiedAppends appends() {
@@ -189,10 +189,12 @@ private final ExpiryTime idExpiration = new ExpiryTime();
         hangingCheck.start();
     }
 
-    @Override public void metadataChanged(MetadataImage image) {
-idExpiration.update(parts.layers(image).value(TransactionProperties.ID_EXPIRATION_MS), coordinators); }
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        idExpiration.update(parts.layers(image).value(TransactionProperties.ID_EXPIRATION_MS), coordinators);
+    }
 
-@Override
+    @Override
     public CompletableFuture<Void> stop() {
         hangingCheck.stop();
         return CompletableFuture.completedFuture(null);

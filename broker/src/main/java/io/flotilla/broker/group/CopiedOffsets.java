@@ -106,7 +106,7 @@ final class CopiedOffsets {
 
     private boolean isUsedHere(Group group) {
         return group.protocolType != null
-                || !group.pending.isEmpty()
+                || !group.pending().isEmpty()
                 || !pending.keys(group.id).isEmpty()
                 || group.offsets.topics().values().stream()
                         .flatMap(partitions -> partitions.values().stream())
@@ -118,6 +118,7 @@ final class CopiedOffsets {
                 && stored.offset() == source.offset()
                 && stored.metadata().equals(source.metadata())
                 && stored.topicId().equals(source.topicId())
-                && clock.millis() - stored.commitTimestamp() < settings.offsetsRetentionMs().getAsLong() / RENEWALS;
+                && clock.millis() - stored.commitTimestamp()
+                        < settings.offsetsRetentionMs().getAsLong() / RENEWALS;
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.group;
 
 import org.jspecify.annotations.NullMarked;
+
 /**
  * When a group was last used.
  *
@@ -12,5 +13,7 @@ import org.jspecify.annotations.NullMarked;
 public record GroupActivity(String groupId, long lastUsedMs, int offsets) {
     public static final long IN_USE = Long.MAX_VALUE;
 
-    public boolean isInUse() { return lastUsedMs == IN_USE; }
+    public boolean isInUse() {
+        return lastUsedMs == IN_USE;
+    }
 }

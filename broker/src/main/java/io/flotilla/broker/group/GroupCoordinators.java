@@ -2,20 +2,18 @@ package io.flotilla.broker.group;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.GroupProperties;
-import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.classic.GroupSettings;
-import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.Liveness;
-import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -29,7 +27,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
     private static final int ORDINARY_REQUEST_BYTES = 1_000;
 
     private final GroupSettings settings;
-    private final HeapBudget heap;
+    private final StateMemory heap;
     private final GroupPlugins plugins;
     private final Clock clock;
     private final RandomSource random;
@@ -37,7 +35,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
     /** @param createTopic asks for {@code __consumer_offsets} to be created; called often, must return at once */
     public GroupCoordinators(
             GroupSettings settings,
-            HeapBudget heap,
+            StateMemory heap,
             GroupPlugins plugins,
             Clock clock,
             RandomSource random,
@@ -76,10 +74,9 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
         if (bytes <= 0) {
             return submit(groupId, command);
         }
-        return heap.hasRoom(bytes, false)
-                ? heap.hold(bytes, submit(groupId, command))
-                : CompletableFuture.failedFuture(
-                        new CoordinatorException(ErrorCode.COORDINATOR_NOT_AVAILABLE, heap.reportRefusal()));
+        return heap.admitsRequest(bytes)
+                ? heap.pool().hold(bytes, submit(groupId, command))
+                : CompletableFuture.failedFuture(heap.refuse(bytes));
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.flotilla.broker.group;
 
-import io.flotilla.broker.group.classic.Member;
 import io.flotilla.broker.group.classic.Group;
-import java.util.ArrayList;
-import java.util.Objects;
 import io.flotilla.broker.group.classic.GroupState;
+import io.flotilla.broker.group.classic.Member;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A group as its describers see it.
@@ -27,8 +27,7 @@ public record GroupDescription(
 
     static GroupDescription of(Group group) {
         boolean stable = group.state() == GroupState.STABLE;
-        List<MemberDescription> members =
-                new ArrayList<>(group.members().size());
+        List<MemberDescription> members = new ArrayList<>(group.members().size());
         for (Member member : group.members()) {
             members.add(new MemberDescription(
                     member.id,
@@ -39,8 +38,10 @@ public record GroupDescription(
                     member.assignment));
         }
         return new GroupDescription(
-                group.id, group.state(), Objects.toString(group.protocolType, ""), stable ? Objects.toString(group.protocol, "") : "", members);
+                group.id,
+                group.state(),
+                Objects.toString(group.protocolType, ""),
+                stable ? Objects.toString(group.protocol, "") : "",
+                members);
     }
-
-
 }

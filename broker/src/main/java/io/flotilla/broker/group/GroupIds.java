@@ -1,6 +1,7 @@
 package io.flotilla.broker.group;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.classic.ClassicProtocol;
@@ -31,7 +32,10 @@ public final class GroupIds {
     private final Map<String, Group> classic;
     private final List<GroupType> types = new ArrayList<>();
 
-    GroupIds(Map<String, Group> classic) {
+    private final HeapAccount heap;
+
+    GroupIds(Map<String, Group> classic, HeapAccount heap) {
+        this.heap = heap;
         this.classic = classic;
     }
 
@@ -79,6 +83,29 @@ public final class GroupIds {
     /** Returns whether a group of any type has this id. */
     public boolean exists(String groupId) {
         return classic.containsKey(groupId) || typeOf(groupId) != null;
+    }
+
+    /** Checks that a classic group or a group's offsets may grow; see {@link HeapAccount#require}. */
+    void requireHeap(String groupId, long growth) {
+        if (growth > 0) {
+            heap.require(
+                    groupId,
+                    growth + (classic.containsKey(groupId) ? 0 : new Group(groupId).heapBytes()),
+                    !exists(groupId));
+        }
+    }
+
+    /** Returns the classic group that holds an id's offsets, after creating it if needed. */
+    Group classicGroup(String groupId) {
+        return classic.computeIfAbsent(groupId, id -> new Group(id).countIn(heap));
+    }
+
+    /** Stores a classic group in place of an earlier one, or removes that if {@code next} is null. */
+    void replaceClassic(String groupId, @Nullable Group next) {
+        Group before = next == null ? classic.remove(groupId) : classic.put(groupId, next.countIn(heap));
+        if (before != null) {
+            before.release();
+        }
     }
 
     void add(GroupType type) {

@@ -1,9 +1,9 @@
 package io.flotilla.broker.group;
 
-import java.util.Objects;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
 import io.flotilla.broker.env.Clock;
@@ -19,7 +19,6 @@ import io.flotilla.broker.group.classic.GroupState;
 import io.flotilla.broker.group.classic.JoinCommand;
 import io.flotilla.broker.group.classic.JoinResult;
 import io.flotilla.broker.group.classic.Joins;
-import io.flotilla.broker.group.classic.Member;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.classic.Membership;
 import io.flotilla.broker.group.classic.Rebalances;
@@ -29,7 +28,7 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
-import io.flotilla.broker.heap.HeapBudget;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -42,6 +41,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.IntSupplier;
@@ -60,8 +60,8 @@ public final class GroupMachine implements CoordinatorMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
 
     private final Map<String, Group> groups = new LinkedHashMap<>();
-    private final GroupIds ids = new GroupIds(groups);
-    private final PendingOffsets pending = new PendingOffsets();
+    private final GroupIds ids;
+    private final PendingOffsets pending;
     private final GroupSettings settings;
     private final LogThrottle logThrottle;
     private final Timers timers;
@@ -72,7 +72,6 @@ public final class GroupMachine implements CoordinatorMachine {
     private final CopiedOffsets copied;
     private final Retention retention;
     private final HeapAccount account;
-    private final ClassicHeap heap;
     private boolean loading = true;
 
     /** @param maxBatchBytes how large a batch of the partition may be at the moment */
@@ -82,18 +81,19 @@ public final class GroupMachine implements CoordinatorMachine {
             RandomSource random,
             Timers timers,
             IntSupplier maxBatchBytes,
-            HeapBudget budget,
+            StateMemory memory,
             GroupPlugins plugins) {
         this.settings = settings;
         this.logThrottle = new LogThrottle(clock);
         this.timers = timers;
+        this.account = new HeapAccount(memory);
+        this.ids = new GroupIds(groups, account);
+        this.pending = new PendingOffsets(account::add);
         this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes);
-        this.joins = new Joins(groups, settings, clock, random, rebalances);
+        this.joins = new Joins(groups, settings, clock, random, rebalances, account);
         this.membership = new Membership(groups, rebalances);
         this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());
-        this.account = new HeapAccount(budget);
-        this.heap = new ClassicHeap(groups, ids, pending, account, timers);
-        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied, heap);
+        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied);
         this.retention = new Retention(groups, ids, offsets, settings, timers, maxBatchBytes);
         GroupContext context =
                 new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids, account);
@@ -107,6 +107,12 @@ public final class GroupMachine implements CoordinatorMachine {
                 .map(type::cast)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Names the sender of the next command, who holds the group's memory if nobody does yet. */
+    public GroupMachine calledBy(String groupId, Principal principal) {
+        account.calledBy(groupId, principal);
+        return this;
     }
 
     /** Joins a group; answered when the rebalance is over. */
@@ -133,7 +139,7 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     private Outcome<JoinResult> joinClassic(JoinCommand command) {
-        heap.reserve(command.groupId(), joins.growth(command));
+        ids.requireHeap(command.groupId(), joins.growth(command));
         return joins.join(command);
     }
 
@@ -143,7 +149,7 @@ public final class GroupMachine implements CoordinatorMachine {
         if (mixed != null) {
             return mixed.sync(command);
         }
-        heap.reserve(command.groupId(), membership.growth(command));
+        ids.requireHeap(command.groupId(), membership.growth(command));
         return membership.sync(command);
     }
 
@@ -243,11 +249,16 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     /** Returns when each group was last used. */
-public Outcome<List<GroupActivity>> activity() { return Outcome.read(ids.all().stream().map(offsets::activity).toList()); }
+    public Outcome<List<GroupActivity>> activity() {
+        return Outcome.read(ids.all().stream().map(offsets::activity).toList());
+    }
 
-@Override public void expireNow() { retention.expire(); }
+    @Override
+    public void expireNow() {
+        retention.expire();
+    }
 
-/** The classic group, or null if there is none of that name. */
+    /** The classic group, or null if there is none of that name. */
     public Outcome<GroupDescription> describe(String groupId) {
         Group group = groups.get(groupId);
         return Outcome.read(group == null || ids.typeOf(groupId) != null ? null : GroupDescription.of(group));
@@ -273,7 +284,6 @@ public Outcome<List<GroupActivity>> activity() { return Outcome.read(ids.all().s
     @Override
     public void replayMarker(TransactionMarker marker) {
         pending.end(marker.producerId(), marker.commit(), this::putOffset);
-        changed();
     }
 
     @Override
@@ -291,7 +301,6 @@ public Outcome<List<GroupActivity>> activity() { return Outcome.read(ids.all().s
         if (key == null) {
             return;
         }
-        changed();
         try {
             short recordType = key.readShort();
             switch (recordType) {
@@ -315,13 +324,13 @@ public Outcome<List<GroupActivity>> activity() { return Outcome.read(ids.all().s
     public void loaded() {
         loading = false;
         // A group that only ever had offsets ends with them, whether or not compaction has removed their records yet.
-        groups.values()
-                .removeIf(group -> group.protocolType == null && group.offsets.isEmpty() && !offsets.hasPending(group));
+        groups.values().stream()
+                .filter(group -> group.protocolType == null && group.offsets.isEmpty() && !offsets.hasPending(group))
+                .toList()
+                .forEach(group -> ids.replaceClassic(group.id, null));
         groups.values().forEach(this::resume);
         ids.types().forEach(GroupType::loaded);
         retention.start();
-        heap.measure();
-        heap.changed();
         account.loaded();
     }
 
@@ -330,20 +339,14 @@ public Outcome<List<GroupActivity>> activity() { return Outcome.read(ids.all().s
         account.close();
     }
 
-    private void changed() {
-        if (!loading) {
-            heap.changed();
-        }
-    }
-
     private void putOffset(OffsetCommitKey key, CommittedOffset offset) {
-        groups.computeIfAbsent(key.group(), Group::new).offsets.put(key.topic(), key.partition(), offset);
+        account.add(key.group(), ids.classicGroup(key.group()).offsets.put(key.topic(), key.partition(), offset));
     }
 
     private void replayOffset(OffsetCommitKey key, ByteBuf value, long producerId) {
         if (value != null && producerId != RecordBatch.NO_PRODUCER_ID) {
             pending.add(producerId, key, GroupRecords.readOffset(value));
-            groups.computeIfAbsent(key.group(), Group::new);
+            ids.classicGroup(key.group());
             return;
         }
         pending.drop(key);
@@ -353,24 +356,21 @@ public Outcome<List<GroupActivity>> activity() { return Outcome.read(ids.all().s
         }
         Group group = groups.get(key.group());
         if (group != null) {
-            group.offsets.remove(key.topic(), key.partition());
+            account.add(group.id, -group.offsets.remove(key.topic(), key.partition()));
         }
     }
 
     private void replayGroup(String groupId, ByteBuf value) {
         Group known = groups.get(groupId);
         if (value == null) {
-            if (known == null || known.offsets.isEmpty()) {
-                groups.remove(groupId);
-            } else {
-                groups.put(groupId, new Group(groupId, known.offsets));
-            }
+            boolean keepsOffsets = known != null && !known.offsets.isEmpty();
+            ids.replaceClassic(groupId, keepsOffsets ? new Group(groupId, known.offsets) : null);
         } else if (loading || known == null || known.protocolType == null) {
             // Once loaded, the record is a picture of what is here already, unless a group of another type becomes
             // classic.
             OffsetTable kept = known == null ? new OffsetTable() : known.offsets;
             Group group = GroupRecords.readGroup(groupId, kept, value);
-            groups.put(groupId, group);
+            ids.replaceClassic(groupId, group);
             if (!loading) {
                 resume(group);
             }

@@ -1,6 +1,5 @@
 package io.flotilla.broker.group;
 
-import java.util.Objects;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,7 +37,6 @@ final class Offsets {
     private final Rebalances rebalances;
     private final PendingOffsets pending;
     private final CopiedOffsets copied;
-    private final ClassicHeap heap;
 
     Offsets(
             Map<String, Group> groups,
@@ -46,8 +45,7 @@ final class Offsets {
             Clock clock,
             Rebalances rebalances,
             PendingOffsets pending,
-            CopiedOffsets copied,
-            ClassicHeap heap) {
+            CopiedOffsets copied) {
         this.groups = groups;
         this.ids = ids;
         this.settings = settings;
@@ -55,7 +53,6 @@ final class Offsets {
         this.rebalances = rebalances;
         this.pending = pending;
         this.copied = copied;
-        this.heap = heap;
     }
 
     /** One error code for each offset, in order. */
@@ -90,7 +87,7 @@ final class Offsets {
                     ? PendingOffsets.growth(command.groupId(), partition.topic(), offset)
                     : stored.growth(partition.topic(), partition.partition(), offset);
         }
-        heap.reserve(command.groupId(), growth);
+        ids.requireHeap(command.groupId(), growth);
         return new Outcome<>(records, results);
     }
 
@@ -188,15 +185,17 @@ final class Offsets {
     }
 
     GroupActivity activity(String groupId) {
-Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
-GroupType type = ids.typeOf(groupId);
-boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
-long emptySince = type == null ? group.stateTimestamp() : type.emptySince(groupId);
-long lastUsedMs = hasMembers || hasPending(group) ? GroupActivity.IN_USE : Math.max(emptySince, group.offsets.lastCommitMs());
-return new GroupActivity(groupId, lastUsedMs, group.offsets.size());
-}
+        Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
+        GroupType type = ids.typeOf(groupId);
+        boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
+        long emptySince = type == null ? group.stateTimestamp() : type.emptySince(groupId);
+        long lastUsedMs = hasMembers || hasPending(group)
+                ? GroupActivity.IN_USE
+                : Math.max(emptySince, group.offsets.lastCommitMs());
+        return new GroupActivity(groupId, lastUsedMs, group.offsets.size());
+    }
 
-boolean hasPending(Group group) {
+    boolean hasPending(Group group) {
         return !pending.keys(group.id).isEmpty();
     }
 
@@ -306,6 +305,7 @@ boolean hasPending(Group group) {
         if (offset.expireTimestamp() != CommittedOffset.NO_EXPIRY) {
             return now >= offset.expireTimestamp();
         }
-        return now - Math.max(emptySince, offset.commitTimestamp()) >= settings.offsetsRetentionMs().getAsLong();
+        return now - Math.max(emptySince, offset.commitTimestamp())
+                >= settings.offsetsRetentionMs().getAsLong();
     }
 }

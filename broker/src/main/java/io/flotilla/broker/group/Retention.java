@@ -57,9 +57,11 @@ final class Retention {
         });
     }
 
-    void expire() { walk(this::expired); }
+    void expire() {
+        walk(this::expired);
+    }
 
-void forgetTopics(Map<String, UUID> topics) {
+    void forgetTopics(Map<String, UUID> topics) {
         walk(group -> {
             List<MachineRecord> records = new ArrayList<>();
             topics.forEach((name, id) -> records.addAll(offsets.forgetTopic(group, name, id)));
@@ -74,7 +76,7 @@ void forgetTopics(Map<String, UUID> topics) {
         if (type != null && (!type.commitsOffsets() || type.hasMembers(group.id))) {
             return records;
         }
-        if (nothingLeft && group.state() == GroupState.EMPTY && group.pending.isEmpty()) {
+        if (nothingLeft && group.state() == GroupState.EMPTY && group.pending().isEmpty()) {
             records.addAll(type == null ? List.of() : type.tombstones(group.id));
             records.add(GroupRecords.groupTombstone(group.id));
         }

@@ -1,12 +1,8 @@
 package io.flotilla.broker.lag;
 
-import io.flotilla.broker.group.GroupActivity;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Set;
 import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.GroupActivity;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.ListedGroup;
@@ -16,8 +12,12 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.share.state.ShareOffsets;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -26,18 +26,18 @@ public final class CommitReader {
     private static final String SHARE = "share";
 
     /** Bounds the heap that one measurement takes for groups without members. */
-private static final int MAX_IDLE_OFFSETS = 250_000;
+    private static final int MAX_IDLE_OFFSETS = 250_000;
 
-/**
- * The progress of the groups that were chosen.
- *
- * @param commits those of the most recently used groups first
- * @param inUse the groups that have members
- * @param omitted how many offsets the other groups have
- */
-record Reading(List<Commit> commits, Set<String> inUse, int omitted) {}
+    /**
+     * The progress of the groups that were chosen.
+     *
+     * @param commits those of the most recently used groups first
+     * @param inUse the groups that have members
+     * @param omitted how many offsets the other groups have
+     */
+    record Reading(List<Commit> commits, Set<String> inUse, int omitted) {}
 
-/** What one coordinator knows. The offsets of share groups are with the share coordinators. */
+    /** What one coordinator knows. The offsets of share groups are with the share coordinators. */
     private record Coordinated(List<Commit> commits, List<String> shareGroups) {}
 
     private final GroupCoordinators groups;
@@ -52,24 +52,41 @@ record Reading(List<Commit> commits, Set<String> inUse, int omitted) {}
 
     /** Completes on any thread. Fails while a group coordinator loads; leaves out share groups whose state is unavailable. */
     CompletableFuture<Reading> read() {
-return groups.readAll(GroupMachine::activity).thenCompose(all -> readRecent(all.stream().flatMap(List::stream)
- .sorted(Comparator.comparingLong(GroupActivity::lastUsedMs).reversed().thenComparing(GroupActivity::groupId)).toList()));
-}
+        return groups.readAll(GroupMachine::activity)
+                .thenCompose(all -> readRecent(all.stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparingLong(GroupActivity::lastUsedMs)
+                                .reversed()
+                                .thenComparing(GroupActivity::groupId))
+                        .toList()));
+    }
 
-private CompletableFuture<Reading> readRecent(List<GroupActivity> recentFirst) {
-Map<String, Integer> ranks = new HashMap<>();
-Set<String> inUse = new HashSet<>();
-long idleOffsets = 0;
-for (GroupActivity group : recentFirst) {
- if (group.isInUse()) { inUse.add(group.groupId()); } else if (idleOffsets < MAX_IDLE_OFFSETS) { idleOffsets += group.offsets(); } else { break; }
- ranks.put(group.groupId(), ranks.size());
-}
-int omitted = recentFirst.stream().skip(ranks.size()).mapToInt(GroupActivity::offsets).sum();
-Comparator<Commit> byRank = Comparator.comparingInt(commit -> ranks.getOrDefault(commit.group(), 0));
-return readGroups(ranks.keySet()).thenApply(commits -> new Reading(commits.stream().sorted(byRank).toList(), inUse, omitted));
-}
+    private CompletableFuture<Reading> readRecent(List<GroupActivity> recentFirst) {
+        Map<String, Integer> ranks = new HashMap<>();
+        Set<String> inUse = new HashSet<>();
+        long idleOffsets = 0;
+        for (GroupActivity group : recentFirst) {
+            if (group.isInUse()) {
+                inUse.add(group.groupId());
+            } else if (idleOffsets < MAX_IDLE_OFFSETS) {
+                idleOffsets += group.offsets();
+            } else {
+                break;
+            }
+            ranks.put(group.groupId(), ranks.size());
+        }
+        int omitted = recentFirst.stream()
+                .skip(ranks.size())
+                .mapToInt(GroupActivity::offsets)
+                .sum();
+        Comparator<Commit> byRank = Comparator.comparingInt(commit -> ranks.getOrDefault(commit.group(), 0));
+        return readGroups(ranks.keySet())
+                .thenApply(
+                        commits -> new Reading(commits.stream().sorted(byRank).toList(), inUse, omitted));
+    }
 
-private CompletableFuture<List<Commit>> readGroups(Set<String> chosen) { return groups.readAll(machine -> readMachine(machine, chosen)).thenCompose(all -> {
+    private CompletableFuture<List<Commit>> readGroups(Set<String> chosen) {
+        return groups.readAll(machine -> readMachine(machine, chosen)).thenCompose(all -> {
             List<String> shareGroups =
                     all.stream().flatMap(one -> one.shareGroups().stream()).toList();
             return PartitionCalls.gather(shareGroups, this::readShareGroup)
@@ -83,8 +100,10 @@ private CompletableFuture<List<Commit>> readGroups(Set<String> chosen) { return 
         List<Commit> commits = new ArrayList<>();
         List<String> shareGroups = new ArrayList<>();
         for (ListedGroup group : machine.list().response()) {
-            if (!chosen.contains(group.groupId())) { continue; }
-if (group.type().equals(SHARE)) {
+            if (!chosen.contains(group.groupId())) {
+                continue;
+            }
+            if (group.type().equals(SHARE)) {
                 shareGroups.add(group.groupId());
             } else {
                 machine.fetchAll(group.groupId(), false)

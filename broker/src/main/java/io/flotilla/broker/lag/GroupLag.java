@@ -1,6 +1,5 @@
 package io.flotilla.broker.lag;
 
-import io.flotilla.broker.metrics.Samples.Priority;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lag.LagReport.PartitionLag;
@@ -8,6 +7,7 @@ import io.flotilla.broker.lag.LagReport.TopicLag;
 import io.flotilla.broker.metrics.Family;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.metrics.Samples;
+import io.flotilla.broker.metrics.Samples.Priority;
 import io.flotilla.broker.metrics.SeriesSource;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,9 +27,9 @@ public final class GroupLag implements SeriesSource {
     private static final int MAX_POSITIONS = 100_000;
 
     /** A lag has two series, so groups without members get a tenth of a scrape ahead of the topics. */
-private static final int SERIES_PER_RECENT_LAG = 20;
+    private static final int SERIES_PER_RECENT_LAG = 20;
 
-private static final Family RECORDS = Family.gauge(
+    private static final Family RECORDS = Family.gauge(
             "flotilla_group_lag_records", "Offsets from the committed ones to the high watermarks", "group", "topic");
     private static final Family SECONDS = Family.gauge(
             "flotilla_group_lag_seconds", "Age of the oldest batch that the group has not committed", "group", "topic");
@@ -44,15 +44,16 @@ private static final Family RECORDS = Family.gauge(
     private final LagProbe probe;
     private final EventLoop loop;
     private final Clock clock;
-private final boolean perPartition;
+    private final boolean perPartition;
 
     private volatile LagReport report = LagReport.NONE;
     private CompletableFuture<Void> measurement = CompletableFuture.completedFuture(null);
     private long startedNanos;
 
     /** Starts nothing; {@code loop} must be the probe's. */
-    public GroupLag(CommitReader reader, LagProbe probe, EventLoop loop, Clock clock, Metrics metrics, boolean perPartition) {
-this.perPartition = perPartition;
+    public GroupLag(
+            CommitReader reader, LagProbe probe, EventLoop loop, Clock clock, Metrics metrics, boolean perPartition) {
+        this.perPartition = perPartition;
         this.reader = reader;
         this.probe = probe;
         this.loop = loop;
@@ -88,23 +89,33 @@ this.perPartition = perPartition;
 
     private CompletableFuture<Void> measure(CommitReader.Reading reading) {
         Set<Position> positions = new LinkedHashSet<>();
-        reading.commits().stream().map(Commit::position).distinct().limit(MAX_POSITIONS).forEach(positions::add);
+        reading.commits().stream()
+                .map(Commit::position)
+                .distinct()
+                .limit(MAX_POSITIONS)
+                .forEach(positions::add);
         return probe.measure(positions).thenAccept(lags -> report = LagReport.of(reading, lags, clock.millis()));
     }
 
-    @Override public void collect(Samples samples) {
-// Consumers that assign their own partitions, and those that just died, leave a group without members too.
-int recent = samples.limit() / SERIES_PER_RECENT_LAG;
-for (TopicLag lag : report.topics()) {
- Priority priority = lag.inUse() || recent-- > 0 ? Priority.ACTIVE : Priority.IDLE;
- samples.add(priority, RECORDS, lag.records(), lag.group(), lag.topic());
- samples.add(priority, SECONDS, lag.seconds(), lag.group(), lag.topic());
- if (perPartition) { addPartitions(samples, lag); }
-}}
+    @Override
+    public void collect(Samples samples) {
+        // Consumers that assign their own partitions, and those that just died, leave a group without members too.
+        int recent = samples.limit() / SERIES_PER_RECENT_LAG;
+        for (TopicLag lag : report.topics()) {
+            Priority priority = lag.inUse() || recent-- > 0 ? Priority.ACTIVE : Priority.IDLE;
+            samples.add(priority, RECORDS, lag.records(), lag.group(), lag.topic());
+            samples.add(priority, SECONDS, lag.seconds(), lag.group(), lag.topic());
+            if (perPartition) {
+                addPartitions(samples, lag);
+            }
+        }
+    }
 
-private static void addPartitions(Samples samples, TopicLag lag) {
+    private static void addPartitions(Samples samples, TopicLag lag) {
         for (PartitionLag partition : lag.partitions()) {
-            samples.add(Priority.PARTITION_LAG, PARTITION_RECORDS,
+            samples.add(
+                    Priority.PARTITION_LAG,
+                    PARTITION_RECORDS,
                     partition.records(),
                     lag.group(),
                     lag.topic(),

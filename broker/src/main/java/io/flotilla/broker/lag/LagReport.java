@@ -1,13 +1,10 @@
 package io.flotilla.broker.lag;
 
-import java.util.LinkedHashMap;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The result of one measurement. Immutable.
@@ -35,7 +32,10 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
 
     static LagReport of(CommitReader.Reading reading, Map<Position, Lag> lags, long nowMs) {
         Map<List<String>, List<Commit>> byTopic = new LinkedHashMap<>();
-for (Commit commit : reading.commits()) { byTopic.computeIfAbsent(List.of(commit.group(), commit.topic()), first -> new ArrayList<>()).add(commit); }
+        for (Commit commit : reading.commits()) {
+            byTopic.computeIfAbsent(List.of(commit.group(), commit.topic()), first -> new ArrayList<>())
+                    .add(commit);
+        }
         List<TopicLag> topics = new ArrayList<>();
         int unknown = reading.omitted();
         for (List<Commit> ofTopic : byTopic.values()) {
@@ -43,7 +43,8 @@ for (Commit commit : reading.commits()) { byTopic.computeIfAbsent(List.of(commit
             unknown += ofTopic.size() - partitions.size();
             if (partitions.size() == ofTopic.size()) {
                 Commit first = ofTopic.get(0);
-topics.add(new TopicLag(first.group(), reading.inUse().contains(first.group()), first.topic(), partitions));
+                topics.add(new TopicLag(
+                        first.group(), reading.inUse().contains(first.group()), first.topic(), partitions));
             }
         }
         return new LagReport(topics, unknown, nowMs);

@@ -1,6 +1,5 @@
 package io.flotilla.broker.metrics;
 
-import java.util.EnumMap;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -10,6 +9,7 @@ import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +22,19 @@ public final class Samples {
     private static final int MAX_LABEL_LENGTH = 255;
 
     /** Which series a full scrape keeps, the most important first. */
-public enum Priority { ACTIVE, IDLE, PARTITION, PARTITION_LAG }
+    public enum Priority {
+        ACTIVE,
+        IDLE,
+        PARTITION,
+        PARTITION_LAG
+    }
 
-private record Sample(Labels labels, long value) {}
+    private record Sample(Labels labels, long value) {}
 
-private record Candidate(List<Sample> family, Sample sample) {}
+    private record Candidate(List<Sample> family, Sample sample) {}
 
-/** No list is longer than the limit. */
-private final Map<Priority, List<Candidate>> candidates = new EnumMap<>(Priority.class);
-
+    /** No list is longer than the limit. */
+    private final Map<Priority, List<Candidate>> candidates = new EnumMap<>(Priority.class);
 
     private final Map<Family, List<Sample>> families = new LinkedHashMap<>();
     private final int limit;
@@ -42,21 +46,28 @@ private final Map<Priority, List<Candidate>> candidates = new EnumMap<>(Priority
     }
 
     /** Adds a series, with the values of the family's labels in their order. Each series may be added once. */
-    public void add(Family family, long value, String... labels) { add(Priority.ACTIVE, family, value, labels); }
+    public void add(Family family, long value, String... labels) {
+        add(Priority.ACTIVE, family, value, labels);
+    }
 
-/** Adds a series that gives way to those of a higher priority. */
-public void add(Priority priority, Family family, long value, String... labels) {
+    /** Adds a series that gives way to those of a higher priority. */
+    public void add(Priority priority, Family family, long value, String... labels) {
         List<Sample> samples = families.get(family);
         if (samples == null) {
             throw new IllegalArgumentException(family.name() + " is not declared");
         }
         added++;
-List<Candidate> peers = candidates.computeIfAbsent(priority, first -> new ArrayList<>());
-if (peers.size() < limit && !isTooLong(labels)) {
-peers.add(new Candidate(samples, new Sample(Labels.of(family.labels().toArray(String[]::new), labels), value))); } }
+        List<Candidate> peers = candidates.computeIfAbsent(priority, first -> new ArrayList<>());
+        if (peers.size() < limit && !isTooLong(labels)) {
+            peers.add(new Candidate(
+                    samples, new Sample(Labels.of(family.labels().toArray(String[]::new), labels), value)));
+        }
+    }
 
-/** Returns the most series that the scrape keeps. */
-public int limit() { return limit; }
+    /** Returns the most series that the scrape keeps. */
+    public int limit() {
+        return limit;
+    }
 
     private static boolean isTooLong(String[] labels) {
         for (String label : labels) {
@@ -68,9 +79,10 @@ public int limit() { return limit; }
     }
 
     MetricSnapshots snapshots() {
-List<Candidate> kept = candidates.values().stream().flatMap(List::stream).limit(limit).toList();
-kept.forEach(candidate -> candidate.family().add(candidate.sample()));
-int dropped = added - kept.size();
+        List<Candidate> kept =
+                candidates.values().stream().flatMap(List::stream).limit(limit).toList();
+        kept.forEach(candidate -> candidate.family().add(candidate.sample()));
+        int dropped = added - kept.size();
         List<MetricSnapshot> snapshots = new ArrayList<>();
         families.forEach((family, samples) -> snapshots.add(snapshot(family, samples)));
         snapshots.add(snapshot(

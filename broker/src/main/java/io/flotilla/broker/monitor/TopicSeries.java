@@ -1,12 +1,12 @@
 package io.flotilla.broker.monitor;
 
-import io.flotilla.broker.metrics.Samples.Priority;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metrics.Family;
 import io.flotilla.broker.metrics.Samples;
+import io.flotilla.broker.metrics.Samples.Priority;
 import io.flotilla.broker.metrics.SeriesSource;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.report.TopicTraffic;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.txn;
 
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.Collection;
@@ -32,15 +32,17 @@ public record Transaction(
         List<TxnPartition> partitions,
         long startedMs,
         long updatedMs,
-        boolean v2)
-        implements HeapSize.Measured {
+        boolean v2) {
     /** The last epoch that a client gets. The one above is for the markers that fence it. */
     static final short MAX_CLIENT_EPOCH = Short.MAX_VALUE - 1;
 
     static final long NO_ID = RecordBatch.NO_PRODUCER_ID;
 
-    private static final int OWN_BYTES = 160;
-    private static final int PARTITION_BYTES = 32;
+    /** The record and its entry in the machine. */
+    private static final int OWN_BYTES = 120;
+
+    private static final long LIST_BYTES = 40;
+    private static final int PARTITION_BYTES = 28;
 
     static Transaction empty(long producerId, int epoch, long previousProducerId, int timeoutMs, long nowMs) {
         return new Transaction(
@@ -61,9 +63,8 @@ public record Transaction(
     }
 
     /** Estimates the heap that it takes. Partitions of one topic share its name. */
-    @Override
-    public long heapBytes() {
-        long bytes = OWN_BYTES;
+    long heapBytes() {
+        long bytes = OWN_BYTES + (partitions.isEmpty() ? 0 : LIST_BYTES);
         String topic = null;
         for (TxnPartition partition : partitions) {
             bytes += PARTITION_BYTES + (partition.topic().equals(topic) ? 0 : HeapSize.of(partition.topic()));

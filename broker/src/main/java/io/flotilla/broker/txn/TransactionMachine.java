@@ -8,7 +8,8 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
 import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
@@ -62,6 +63,12 @@ public final class TransactionMachine implements CoordinatorMachine {
         this.logThrottle = new LogThrottle(services.clock());
     }
 
+    /** Names the sender of the next command, who holds the id's memory if nobody does yet. */
+    public TransactionMachine calledBy(String id, @Nullable Principal principal) {
+        heap.calledBy(id, principal);
+        return this;
+    }
+
     /**
      * Gives a producer its id and a new epoch, after aborting a transaction in progress.
      *
@@ -75,12 +82,14 @@ public final class TransactionMachine implements CoordinatorMachine {
     }
 
     private Outcome<TxnResult> initProducer(String id, int timeoutMs, ProducerEpoch client, long freshId) {
-        LongFunction<Outcome<TxnResult>> retry = fresh -> initProducer(id, timeoutMs, client, fresh);
+        Principal caller = heap.caller(id);
+        LongFunction<Outcome<TxnResult>> retry =
+                fresh -> calledBy(id, caller).initProducer(id, timeoutMs, client, fresh);
         Transaction current = transactions.get(id);
         if (current == null) {
             Transaction first =
                     Transaction.empty(freshId, services.rules().firstEpoch(), Transaction.NO_ID, timeoutMs, now());
-            heap.require(HeapSize.ofEntry(id, first), true);
+            heap.require(id, heapBytes(id, first), true);
             return freshId == Transaction.NO_ID ? withFreshId(retry) : write(id, first);
         }
         boolean recovers = !client.equals(ProducerEpoch.NONE);
@@ -132,7 +141,7 @@ public final class TransactionMachine implements CoordinatorMachine {
             return Outcome.read(TxnResult.ok(client));
         }
         Transaction next = current.adding(partitions, v2, now());
-        heap.require(next.heapBytes() - current.heapBytes(), false);
+        heap.require(id, next.heapBytes() - current.heapBytes(), false);
         return write(id, next);
     }
 
@@ -247,7 +256,7 @@ public final class TransactionMachine implements CoordinatorMachine {
         try {
             String id = TransactionRecords.readKey(record.key());
             Transaction next = record.value() == null ? null : TransactionRecords.readValue(record.value());
-            heap.add(HeapSize.ofEntry(id, next) - HeapSize.ofEntry(id, transactions.get(id)));
+            heap.add(id, heapBytes(id, next) - heapBytes(id, transactions.get(id)));
             transactions.compute(id, (key, before) -> next);
             ongoing.compute(
                     id, (key, before) -> next != null && next.state() == TransactionState.ONGOING ? next : null);
@@ -284,9 +293,12 @@ public final class TransactionMachine implements CoordinatorMachine {
         heap.close();
     }
 
-    @Override public void expireNow() { scheduleExpiration(0); }
+    @Override
+    public void expireNow() {
+        scheduleExpiration(0);
+    }
 
-private void scheduleTimeoutCheck() {
+    private void scheduleTimeoutCheck() {
         timers.schedule("timeouts", services.settings().timeoutCheckIntervalMs(), () -> {
             scheduleTimeoutCheck();
             ongoing.forEach((id, transaction) -> {
@@ -370,6 +382,10 @@ private void scheduleTimeoutCheck() {
 
     private static Outcome<TxnResult> refuse(ErrorCode error) {
         return Outcome.read(TxnResult.failed(error));
+    }
+
+    private static long heapBytes(String id, @Nullable Transaction transaction) {
+        return transaction == null ? 0 : HeapSize.of(id) + transaction.heapBytes();
     }
 
     private long now() {

@@ -1,7 +1,7 @@
 package io.flotilla.broker.txn;
 
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.wire.record.TransactionMarker;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 public record TransactionServices(
         TransactionSettings settings,
         TransactionRules rules,
-        HeapBudget heap,
+        StateMemory heap,
         Clock clock,
         Supplier<CompletableFuture<OptionalLong>> producerIds,
         Markers markers,

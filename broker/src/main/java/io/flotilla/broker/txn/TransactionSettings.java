@@ -1,8 +1,8 @@
 package io.flotilla.broker.txn;
 
-import java.util.function.LongSupplier;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.TransactionProperties;
+import java.util.function.LongSupplier;
 
 /**
  * The coordinator's limits and intervals, in milliseconds.

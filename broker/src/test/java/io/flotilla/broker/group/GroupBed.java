@@ -3,7 +3,9 @@ package io.flotilla.broker.group;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.PromptFuture;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.classic.GroupSettings;
@@ -15,8 +17,6 @@ import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.classic.SyncCommand;
 import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.broker.group.offsets.TopicPartition;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ public final class GroupBed {
     static final int MAX_BATCH_BYTES = 10_000;
 
     public final TestLoop loop = new TestLoop();
-    final HeapBudget heap = TestBudgets.create(loop);
+    final StateMemory heap = TestMemory.create(loop);
     MachineHost<GroupMachine> host;
     public TestPartition partition;
     MetadataImage image = MetadataImage.EMPTY;
@@ -160,7 +160,8 @@ public final class GroupBed {
     }
 
     private MachineHost<GroupMachine> host(int maxSize) {
-        GroupSettings settings = new GroupSettings(6_000, 300_000, maxSize, DELAY_MS, () -> RETENTION_MS, CHECK_MS, 100);
+        GroupSettings settings =
+                new GroupSettings(6_000, 300_000, maxSize, DELAY_MS, () -> RETENTION_MS, CHECK_MS, 100);
         return new MachineHost<>(
                 "offsets-0",
                 (term, timers, maxBatchBytes) -> new GroupMachine(

@@ -7,10 +7,12 @@ import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.group.GroupBed.Client;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.classic.Protocol;
-import io.flotilla.broker.heap.TestBudgets;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +27,14 @@ class GroupHeapTest {
 
     @Test
     void aFullBrokerRefusesNewGroupsAndServesExistingOnes() {
-        long others = TestBudgets.fill(bed.heap);
+        long others = TestMemory.fill(bed.heap);
         assertThat(refusal(bed.client("t").join())).isEqualTo(COORDINATOR_NOT_AVAILABLE);
         assertThat(refusal(commit("other", 0, ""))).isEqualTo(COORDINATOR_NOT_AVAILABLE);
         assertThat(bed.ask(GroupMachine::list)).isEmpty();
 
-        bed.heap.add(-others);
+        bed.heap.pool().add(-others);
         assertThat(commit(GROUP, 0, "").join()).containsExactly(NONE);
-        TestBudgets.fill(bed.heap);
+        TestMemory.fill(bed.heap);
         Client member = bed.client("t");
         bed.stabilize(member);
         assertThat(member.commit("another", 1)).isEqualTo(NONE);
@@ -44,7 +46,7 @@ class GroupHeapTest {
         bed.stabilize(member);
         member.commit("t", 1);
         bed.loop.advance(SESSION_MS / 2);
-        TestBudgets.exhaust(bed.heap);
+        TestMemory.exhaust(bed.heap);
 
         assertThat(refusal(bed.client("t").join())).isEqualTo(COORDINATOR_NOT_AVAILABLE);
         assertThat(refusal(member.commitLater("another", 1))).isEqualTo(COORDINATOR_NOT_AVAILABLE);
@@ -69,13 +71,38 @@ class GroupHeapTest {
     }
 
     @Test
+    void rebalancesAndExpiredSessionsLeaveNothingCounted() {
+        Client first = bed.client("t");
+        Client second = bed.client("t");
+        bed.stabilize(first, second);
+        first.commit("t", 1);
+        second.leave();
+        first.protocols = List.of(new Protocol("range", new byte[LARGE]));
+        first.joined(first.join());
+        assertThat(first.sync(Map.of(first.id, new byte[1_000]))).isCompleted();
+        bed.loop.advance(3L * SESSION_MS);
+        assertThat(bed.delete()).isEqualTo(NONE);
+        assertThat(bed.heap.usedBytes()).isZero();
+    }
+
+    @Test
+    void aWeekOfAbandonedGroupsFitsInTheSmallestGuarantee() {
+        for (int partition = 0; partition < 100; partition++) {
+            commit("report-" + "0".repeat(32), partition, "").join();
+        }
+        assertThat(5_040 * bed.heap.usedBytes())
+                .isLessThan(
+                        new MemoryPlan(512 << 20, 0, () -> 0).pool(Pool.GROUPS).guaranteedBytes());
+    }
+
+    @Test
     void joinsThatFailDoNotAddUp() {
         Client stranger = bed.client(new Protocol("range", new byte[LARGE]));
         stranger.id = "unknown";
         for (int i = 0; i < 100; i++) {
             assertThat(stranger.join().join().error()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         }
-        assertThat(bed.heap.usedBytes()).isLessThan(2L * LARGE);
+        assertThat(bed.heap.usedBytes()).isZero();
     }
 
     @Test
@@ -97,7 +124,7 @@ class GroupHeapTest {
     @Test
     void aCoordinatorLoadsMoreThanItsLimitAndItsGroupsGoOn() {
         commit(GROUP, 0, "").join();
-        bed.heap.add(3 * TestBudgets.LIMIT);
+        bed.heap.pool().add(3 * TestMemory.LIMIT);
         bed.failOver();
         assertThat(commit(GROUP, 1, "").join()).containsExactly(NONE);
         assertThat(refusal(commit("other", 0, ""))).isEqualTo(COORDINATOR_NOT_AVAILABLE);
@@ -106,7 +133,7 @@ class GroupHeapTest {
     @Test
     void offsetsInATransactionNeedRoomToo() {
         commit(GROUP, 0, "").join();
-        TestBudgets.exhaust(bed.heap);
+        TestMemory.exhaust(bed.heap);
         assertThat(refusal(bed.submit(machine -> machine.commitInTransaction(command(GROUP, 0, "")))))
                 .isEqualTo(COORDINATOR_NOT_AVAILABLE);
     }

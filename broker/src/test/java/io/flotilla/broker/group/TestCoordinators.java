@@ -1,11 +1,11 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.group.classic.GroupSettings;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.Leaders;
@@ -23,7 +23,7 @@ public final class TestCoordinators {
     public final Leaders leaders = new Leaders();
     public final Set<Integer> dead = new LinkedHashSet<>();
     public final List<TestPartition> partitions = new ArrayList<>();
-    public final HeapBudget heap = TestBudgets.create(loop);
+    public final StateMemory heap = TestMemory.create(loop);
     public int topicRequests;
     public final GroupCoordinators groups;
 

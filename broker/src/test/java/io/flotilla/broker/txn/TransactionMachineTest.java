@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ErrorCode;
@@ -42,7 +42,7 @@ class TransactionMachineTest {
     private static final TxnPartition B = new TxnPartition("b", 0);
 
     private final TestLoop loop = new TestLoop();
-    private final HeapBudget heap = TestBudgets.create(loop);
+    private final StateMemory heap = TestMemory.create(loop);
     private final Metrics metrics = new Metrics();
     private final Counter decisions = metrics.counter("decisions", "Commits and aborts");
     private final List<Sent> sent = new ArrayList<>();
@@ -331,13 +331,13 @@ class TransactionMachineTest {
     @Test
     void aFullBrokerRefusesNewIdsAndAnExhaustedOneStillEndsTransactions() {
         ProducerEpoch producer = begin(true);
-        TestBudgets.fill(heap);
+        TestMemory.fill(heap);
         assertThat(submit(machine -> machine.initProducer("new", TIMEOUT_MS, ProducerEpoch.NONE))
                         .handle((result, failure) -> CoordinatorException.errorOf(failure)))
                 .isCompletedWithValue(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(add(producer, B, true)).isEqualTo(NONE);
 
-        TestBudgets.exhaust(heap);
+        TestMemory.exhaust(heap);
         assertThat(submit(machine -> machine.addPartitions(ID, producer, List.of(new TxnPartition("c", 0)), true)))
                 .isCompletedExceptionally();
         assertThat(end(producer, true, true).error()).isEqualTo(NONE);

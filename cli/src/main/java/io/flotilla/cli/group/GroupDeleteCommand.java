@@ -1,110 +1,138 @@
 package io.flotilla.cli.group;
 
-import io.flotilla.cli.options.Bulk;
-import io.flotilla.client.groups.Groups.Listed;
-import picocli.CommandLine.ParameterException;
-import io.flotilla.client.topics.Partial;
-import io.flotilla.client.ClientException;
-import io.flotilla.client.SettingUnits;
-import io.flotilla.client.Amounts;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import java.util.Map;
-import com.google.re2j.PatternSyntaxException;
 import com.google.re2j.Pattern;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Command;
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
-import java.util.List;
-import java.util.ArrayList;
-import java.time.Instant;
-import java.io.PrintWriter;
-import io.flotilla.client.topics.Topics;
-import io.flotilla.client.groups.Seek;
-import io.flotilla.client.groups.Groups;
-import io.flotilla.client.groups.GroupType;
-import io.flotilla.client.groups.Group;
-import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.TopicPartition;
-import io.flotilla.client.Position;
-import io.flotilla.cli.output.Listing;
-import io.flotilla.cli.output.Json;
-import io.flotilla.cli.options.Usage;
-import io.flotilla.cli.options.TimeArgument;
-import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Bulk;
+import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Listing;
+import io.flotilla.client.Amounts;
+import io.flotilla.client.SettingUnits;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.Groups;
+import io.flotilla.client.groups.Groups.Listed;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 /** {@code flotilla group delete}. */
 @NullMarked
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 @Command(name = "delete", description = "Delete groups that have no members, with their offsets.")
 final class GroupDeleteCommand implements Runnable {
-@Spec private CommandSpec spec;
+    @Spec
+    private CommandSpec spec;
 
-@Mixin private BootstrapOption cluster;
+    @Mixin
+    private BootstrapOption cluster;
 
-@Parameters(paramLabel = "GROUP", description = "The groups' ids (default with --idle: all).") private List<String> ids = new ArrayList<>();
+    @Parameters(paramLabel = "GROUP", description = "The groups' ids (default with --idle: all).")
+    private List<String> ids = new ArrayList<>();
 
-@Option(names = "--regex", description = "Each GROUP is a regular expression for whole ids.") private boolean regex;
+    @Option(names = "--regex", description = "Each GROUP is a regular expression for whole ids.")
+    private boolean regex;
 
-@Option(names = "--idle", paramLabel = "DURATION", description = "Only groups that have had no member and no commit for this long, such as 12h or 3d.") private @Nullable String idle;
+    @Option(
+            names = "--idle",
+            paramLabel = "DURATION",
+            description = "Only groups that have had no member and no commit for this long, such as 12h or 3d.")
+    private @Nullable String idle;
 
-@Option(names = "--yes", description = "With --regex or --idle, delete the matches; without it they are only listed.") private boolean yes;
+    @Option(
+            names = "--yes",
+            description = "With --regex or --idle, delete the matches; without it they are only listed.")
+    private boolean yes;
 
-@Override public void run() {
- Usage usage = new Usage(spec);
- usage.require(!ids.isEmpty() || (idle != null && !regex), "Name the groups, or choose them with --regex PATTERN or --idle DURATION.");
- List<Pattern> patterns = ids.stream().map(id -> usage.pattern(regex ? id : Pattern.quote(id))).toList();
- Duration minIdle = idle == null ? null : parseIdle(idle);
- try (KafkaClient client = cluster.connect()) {
-  Groups groups = new Groups(client);
-  if (regex || minIdle != null) { deleteMatches(groups, patterns, minIdle); } else { deleteEach(groups, ids.stream().distinct().toList()); }
- }
-}
+    @Override
+    public void run() {
+        Usage usage = new Usage(spec);
+        usage.require(
+                !ids.isEmpty() || (idle != null && !regex),
+                "Name the groups, or choose them with --regex PATTERN or --idle DURATION.");
+        List<Pattern> patterns = ids.stream()
+                .map(id -> usage.pattern(regex ? id : Pattern.quote(id)))
+                .toList();
+        Duration minIdle = idle == null ? null : parseIdle(idle);
+        try (KafkaClient client = cluster.connect()) {
+            Groups groups = new Groups(client);
+            if (regex || minIdle != null) {
+                deleteMatches(groups, patterns, minIdle);
+            } else {
+                deleteEach(groups, ids.stream().distinct().toList());
+            }
+        }
+    }
 
-private Duration parseIdle(String text) {
- String help = "--idle needs a duration with its unit, such as 30m, 12h or 3d, but was '" + text + "'";
- try {
-  String millis = SettingUnits.plain("idle.ms", text);
-  new Usage(spec).require(!millis.equals(text), help);
-  return Duration.ofMillis(Long.parseLong(millis));
- } catch (IllegalArgumentException e) { throw new ParameterException(spec.commandLine(), help); }
-}
+    private Duration parseIdle(String text) {
+        String help = "--idle needs a duration with its unit, such as 30m, 12h or 3d, but was '" + text + "'";
+        try {
+            String millis = SettingUnits.plain("idle.ms", text);
+            new Usage(spec).require(!millis.equals(text), help);
+            return Duration.ofMillis(Long.parseLong(millis));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), help);
+        }
+    }
 
-private void deleteMatches(Groups groups, List<Pattern> patterns, @Nullable Duration minIdle) {
- List<Listed> all = groups.list();
- Groups.IdleTimes known = groups.idleTimes();
- if (minIdle != null && !known.missingBrokers().isEmpty()) {
-  throw new CommandException("brokers " + known.missingBrokers() + " did not report idle times; try again, or upgrade them if they run 0.3.0 or older");
- }
- Map<String, Duration> idleTimes = known.byGroup();
- List<Listed> matches = all.stream().filter(group -> group.state().equals("Empty"))
-  .filter(group -> patterns.isEmpty() || patterns.stream().anyMatch(pattern -> pattern.matches(group.id())))
-  .filter(group -> minIdle == null || (idleTimes.containsKey(group.id()) && idleTimes.get(group.id()).compareTo(minIdle) >= 0)).toList();
- if (matches.isEmpty()) {
-  err().println("No group without members matches." + (regex ? " A pattern must match the whole id, as in 'report-.*'." : ""));
- } else if (yes) { deleteEach(groups, groups.deleteAll(matches, this::printDeleted)); } else { preview(matches, idleTimes); }
-}
+    private void deleteMatches(Groups groups, List<Pattern> patterns, @Nullable Duration minIdle) {
+        List<Listed> all = groups.list();
+        Groups.IdleTimes known = groups.idleTimes();
+        if (minIdle != null && !known.missingBrokers().isEmpty()) {
+            throw new CommandException("brokers " + known.missingBrokers()
+                    + " did not report idle times; try again, or upgrade them if they run 0.3.0 or older");
+        }
+        Map<String, Duration> idleTimes = known.byGroup();
+        List<Listed> matches = all.stream()
+                .filter(group -> group.state().equals("Empty"))
+                .filter(group ->
+                        patterns.isEmpty() || patterns.stream().anyMatch(pattern -> pattern.matches(group.id())))
+                .filter(group -> minIdle == null
+                        || (idleTimes.containsKey(group.id())
+                                && idleTimes.get(group.id()).compareTo(minIdle) >= 0))
+                .toList();
+        if (matches.isEmpty()) {
+            err().println("No group without members matches."
+                    + (regex ? " A pattern must match the whole id, as in 'report-.*'." : ""));
+        } else if (yes) {
+            deleteEach(groups, groups.deleteAll(matches, this::printDeleted));
+        } else {
+            preview(matches, idleTimes);
+        }
+    }
 
-private void preview(List<Listed> matches, Map<String, Duration> idleTimes) {
- Listing listing = new Listing("group", "type", "idle");
- for (Listed group : matches) {
-  Duration time = idleTimes.get(group.id());
-  listing.row(group.id(), group.type(), time == null ? null : Amounts.duration(time));
- }
- listing.print(spec.commandLine().getOut(), false);
- err().println("Nothing was changed. Add --yes to delete " + Amounts.count(matches.size(), "group") + ".");
-}
+    private void preview(List<Listed> matches, Map<String, Duration> idleTimes) {
+        Listing listing = new Listing("group", "type", "idle");
+        for (Listed group : matches) {
+            Duration time = idleTimes.get(group.id());
+            listing.row(group.id(), group.type(), time == null ? null : Amounts.duration(time));
+        }
+        listing.print(spec.commandLine().getOut(), false);
+        err().println("Nothing was changed. Add --yes to delete " + Amounts.count(matches.size(), "group") + ".");
+    }
 
-private void deleteEach(Groups groups, List<String> chosen) {
- Bulk.forEach(spec, "groups", chosen, id -> { groups.delete(id); printDeleted(id); });
-}
+    private void deleteEach(Groups groups, List<String> chosen) {
+        Bulk.forEach(spec, "groups", chosen, id -> {
+            groups.delete(id);
+            printDeleted(id);
+        });
+    }
 
-private void printDeleted(String id) { spec.commandLine().getOut().println("Deleted group " + id); }
+    private void printDeleted(String id) {
+        spec.commandLine().getOut().println("Deleted group " + id);
+    }
 
-private PrintWriter err() { return spec.commandLine().getErr(); }
+    private PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
 }

@@ -1,26 +1,17 @@
 package io.flotilla.cli.options;
 
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Model.CommandSpec;
-import org.jspecify.annotations.NullMarked;
-import java.util.function.Consumer;
-import java.util.List;
-import java.util.ArrayList;
-import java.io.PrintWriter;
-import io.flotilla.wire.message.MetadataResponse;
-import io.flotilla.client.topics.Topics;
-import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Amounts;
-import com.google.re2j.PatternSyntaxException;
-import com.google.re2j.Pattern;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
+
 /** Applies a command to several topics or groups. */
 @NullMarked
 public final class Bulk {
-private Bulk() {}
+    private Bulk() {}
 
     /** Runs an action for each name. If the cluster refuses some, it tries the others, and fails at the end. */
     public static void forEach(CommandSpec command, String plural, List<String> names, Consumer<String> action) {

@@ -1,20 +1,14 @@
 package io.flotilla.cli.options;
 
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.flotilla.client.Amounts;
-import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.MetadataResponse;
-import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -83,5 +77,4 @@ public final class TopicSelection {
                         + ".");
         return false;
     }
-
 }

@@ -1,7 +1,7 @@
 package io.flotilla.cli.options;
 
-import com.google.re2j.PatternSyntaxException;
 import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import io.flotilla.client.SettingUnits;
 import java.util.Map;
 import java.util.Objects;
@@ -40,10 +40,16 @@ public record Usage(CommandSpec command) {
     }
 
     /** Compiles an argument that must be a regular expression. */
-public Pattern pattern(String text) { try { return Pattern.compile(text); } catch (PatternSyntaxException e) {
-throw new ParameterException(command.commandLine(), "'" + text + "' is not a valid regular expression: " + e.getDescription()); } }
+    public Pattern pattern(String text) {
+        try {
+            return Pattern.compile(text);
+        } catch (PatternSyntaxException e) {
+            throw new ParameterException(
+                    command.commandLine(), "'" + text + "' is not a valid regular expression: " + e.getDescription());
+        }
+    }
 
-/** How many of these options were given. */
+    /** How many of these options were given. */
     public int given(String... options) {
         int given = 0;
         for (String option : options) {

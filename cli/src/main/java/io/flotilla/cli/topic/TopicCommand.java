@@ -1,7 +1,7 @@
 package io.flotilla.cli.topic;
 
-import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.TopicSelection;

@@ -17,6 +17,8 @@ import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.DescribeMemoryRequest;
+import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeRemoteRequest;
@@ -47,6 +49,7 @@ public final class ClusterInspector {
     private final KafkaClient client;
     private final boolean brief;
     private final List<BlockedQueue> blockedQueues = new ArrayList<>();
+    private final List<DescribeMemoryResponse.Problem> memoryProblems = new ArrayList<>();
     private final List<DescribeMirrorsResponse.Link> mirrorReports = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
 
@@ -94,6 +97,7 @@ public final class ClusterInspector {
                 partitions,
                 balance,
                 List.copyOf(blockedQueues),
+                List.copyOf(memoryProblems),
                 List.copyOf(mirrorReports),
                 List.copyOf(unread));
     }
@@ -128,6 +132,7 @@ public final class ClusterInspector {
                             dir.usableBytes()))
                     .toList();
             blockedQueues.addAll(BlockedQueue.on(client, id, address));
+            memoryProblems.addAll(memory(id, address));
             mirrorReports.addAll(mirrors(id, address));
             omitted.put(id, replicas.omitted());
             return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
@@ -137,6 +142,16 @@ public final class ClusterInspector {
             }
             unread.add("broker " + id + ": " + e.getMessage());
             return new Broker(id, address, true, List.of(), List.of(), null);
+        }
+    }
+
+    private List<DescribeMemoryResponse.Problem> memory(int id, HostPort address) {
+        try {
+            return client.probe(id, address, DescribeMemoryRequest.builder().build(), DescribeMemoryResponse.class)
+                    .problems();
+        } catch (ClientException e) {
+            // A release without a memory plan closes the connection.
+            return List.of();
         }
     }
 

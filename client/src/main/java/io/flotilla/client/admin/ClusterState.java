@@ -3,6 +3,7 @@ package io.flotilla.client.admin;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import java.util.List;
@@ -29,6 +30,7 @@ public record ClusterState(
         List<Partition> partitions,
         Optional<Balancing.Status> balance,
         List<BlockedQueue> blockedQueues,
+        List<DescribeMemoryResponse.Problem> memoryProblems,
         List<DescribeMirrorsResponse.Link> mirrorReports,
         List<String> unread) {
     /** The {@link Partition#leader} of a partition that has none. */

@@ -1,12 +1,5 @@
 package io.flotilla.client.groups;
 
-import java.util.HashMap;
-import io.flotilla.wire.message.ListIdleGroupsResponse;
-import io.flotilla.wire.message.ListIdleGroupsRequest;
-import java.util.function.Consumer;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.Map;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
@@ -16,11 +9,18 @@ import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteGroupsResponse;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
+import io.flotilla.wire.message.ListIdleGroupsRequest;
+import io.flotilla.wire.message.ListIdleGroupsResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Groups {
     private static final int MAX_DELETES_PER_REQUEST = 100;
 
-private final KafkaClient client;
+    private final KafkaClient client;
 
     public Groups(KafkaClient client) {
         this.client = client;
@@ -67,23 +67,26 @@ private final KafkaClient client;
     }
 
     /**
- * How long each group without members has been unused.
- *
- * @param missingBrokers those that did not answer, as releases up to 0.3.0 do not
- */
-public record IdleTimes(Map<String, Duration> byGroup, List<Integer> missingBrokers) {}
+     * How long each group without members has been unused.
+     *
+     * @param missingBrokers those that did not answer, as releases up to 0.3.0 do not
+     */
+    public record IdleTimes(Map<String, Duration> byGroup, List<Integer> missingBrokers) {}
 
-/** Asks each broker once. */
-public IdleTimes idleTimes() {
-Partial<ListIdleGroupsResponse.Group> idle = Partial.fromCoordinators(client, "__consumer_offsets", broker -> {
- ListIdleGroupsResponse response = client.call(broker, ListIdleGroupsRequest.builder().build(), ListIdleGroupsResponse.class);
- ClientException.check(response.errorCode(), "listing the idle groups of broker " + broker, null);
- return response.groups();});
-Map<String, Duration> byGroup = new HashMap<>();
-idle.items().forEach(group -> byGroup.put(group.groupId(), Duration.ofMillis(group.idleMs())));
-return new IdleTimes(byGroup, idle.missingBrokers()); }
+    /** Asks each broker once. */
+    public IdleTimes idleTimes() {
+        Partial<ListIdleGroupsResponse.Group> idle = Partial.fromCoordinators(client, "__consumer_offsets", broker -> {
+            ListIdleGroupsResponse response =
+                    client.call(broker, ListIdleGroupsRequest.builder().build(), ListIdleGroupsResponse.class);
+            ClientException.check(response.errorCode(), "listing the idle groups of broker " + broker, null);
+            return response.groups();
+        });
+        Map<String, Duration> byGroup = new HashMap<>();
+        idle.items().forEach(group -> byGroup.put(group.groupId(), Duration.ofMillis(group.idleMs())));
+        return new IdleTimes(byGroup, idle.missingBrokers());
+    }
 
-/** Describes all groups, ordered by id, with a few requests to each broker however many groups there are. */
+    /** Describes all groups, ordered by id, with a few requests to each broker however many groups there are. */
     public List<Group> describeAll() {
         return client.retrying(() -> {
             GroupInspector inspector = new GroupInspector(client);
@@ -165,25 +168,32 @@ return new IdleTimes(byGroup, idle.missingBrokers()); }
     }
 
     /**
- * Deletes many groups with few requests. A group that is gone already counts as deleted.
- *
- * @param deleted gets each id as soon as its group is deleted
- * @return the ids of the other groups; {@link #delete} retries one or says why it stays
- */
-public List<String> deleteAll(List<Listed> groups, Consumer<String> deleted) {
-List<String> remaining = new ArrayList<>();
-for (List<Listed> batch : batches(groups)) {
- for (int from = 0; from < batch.size(); from += MAX_DELETES_PER_REQUEST) {
-  List<String> ids = batch.subList(from, Math.min(batch.size(), from + MAX_DELETES_PER_REQUEST)).stream().map(Listed::id).toList();
-  DeleteGroupsResponse response = client.call(batch.get(0).coordinator(), new DeleteGroupsRequest(ids), DeleteGroupsResponse.class);
-  for (DeleteGroupsResponse.Group result : response.results()) {
-   switch (ErrorCode.of(result.errorCode())) {
-    case NONE, GROUP_ID_NOT_FOUND -> deleted.accept(result.groupId());
-    default -> remaining.add(result.groupId());
-   } } } }
-return remaining; }
+     * Deletes many groups with few requests. A group that is gone already counts as deleted.
+     *
+     * @param deleted gets each id as soon as its group is deleted
+     * @return the ids of the other groups; {@link #delete} retries one or says why it stays
+     */
+    public List<String> deleteAll(List<Listed> groups, Consumer<String> deleted) {
+        List<String> remaining = new ArrayList<>();
+        for (List<Listed> batch : batches(groups)) {
+            for (int from = 0; from < batch.size(); from += MAX_DELETES_PER_REQUEST) {
+                List<String> ids = batch.subList(from, Math.min(batch.size(), from + MAX_DELETES_PER_REQUEST)).stream()
+                        .map(Listed::id)
+                        .toList();
+                DeleteGroupsResponse response = client.call(
+                        batch.get(0).coordinator(), new DeleteGroupsRequest(ids), DeleteGroupsResponse.class);
+                for (DeleteGroupsResponse.Group result : response.results()) {
+                    switch (ErrorCode.of(result.errorCode())) {
+                        case NONE, GROUP_ID_NOT_FOUND -> deleted.accept(result.groupId());
+                        default -> remaining.add(result.groupId());
+                    }
+                }
+            }
+        }
+        return remaining;
+    }
 
-/** Deletes a group that has no members, with its offsets. */
+    /** Deletes a group that has no members, with its offsets. */
     public void delete(String id) {
         DeleteGroupsRequest request = new DeleteGroupsRequest(List.of(id));
         client.retry(() -> {

@@ -89,6 +89,17 @@ final class BrokerChecks {
         return filling ? Stream.of(new Finding(Kind.DISK_FILLING, free)) : Stream.empty();
     }
 
+    static Stream<Finding> memory(ClusterState cluster) {
+        return cluster.memoryProblems().stream().map(problem -> {
+            Kind full = problem.stored() ? Kind.COORDINATOR_FULL : Kind.MEMORY_FULL;
+            return new Finding(
+                    problem.refusing() ? full : Kind.COORDINATOR_FILLING,
+                    problem.message(),
+                    List.of(),
+                    problem.remedy());
+        });
+    }
+
     static Stream<Finding> stoppedReplicas(ClusterState cluster) {
         return cluster.brokers().stream().flatMap(broker -> {
             List<String> stopped = broker.replicas().stream()

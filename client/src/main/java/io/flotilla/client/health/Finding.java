@@ -29,6 +29,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BELOW_MIN_IN_SYNC(Severity.CRITICAL, Kind.EXPLAIN),
         RECORDS_CORRUPT(Severity.CRITICAL, Kind.EXPLAIN),
         DISK_FULL(Severity.CRITICAL, "Free space, shorten retention or add a broker."),
+        COORDINATOR_FULL(Severity.CRITICAL, ""),
         BROKER_DOWN(Severity.WARNING, "Start it."),
         UNDER_REPLICATED(Severity.WARNING, Kind.EXPLAIN),
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
@@ -36,6 +37,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
         DISK_SLOW(
                 Severity.WARNING, "Other brokers lead until it keeps up. Check the volume's limits and burst credits."),
+        MEMORY_FULL(Severity.WARNING, ""),
+        COORDINATOR_FILLING(Severity.WARNING, ""),
         STORE_UNREACHABLE(
                 Severity.WARNING,
                 "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/operate/tiered-storage.md."),

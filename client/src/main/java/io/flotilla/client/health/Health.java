@@ -17,6 +17,7 @@ public record Health(List<Finding> findings) {
             BrokerChecks::down,
             BrokerChecks::disks,
             BrokerChecks::slowDisks,
+            BrokerChecks::memory,
             BrokerChecks::stoppedReplicas,
             BrokerChecks::objectStore,
             BrokerChecks::plannedWork,

@@ -224,7 +224,7 @@ class HealthTest {
                         storeProblems.get(id)))
                 .toList();
         return new ClusterState(
-                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), mirrors, unread);
+                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), List.of(), mirrors, unread);
     }
 
     private static Replica.Builder open() {

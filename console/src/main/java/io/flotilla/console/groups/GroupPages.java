@@ -1,8 +1,7 @@
 package io.flotilla.console.groups;
 
-import io.flotilla.client.Amounts;
-import java.time.Duration;
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
@@ -14,6 +13,7 @@ import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,8 +30,12 @@ public final class GroupPages {
 
     /** A page of the groups that match the filters, and all that were listed. */
     public record Listing(Paging<Row> rows, Partial<Listed> all, Map<String, Duration> idleTimes) {
-/** Writes how long a group has had no member and no commit. */
-public String idle(Row row) { Duration time = idleTimes.get(row.listed().id()); return time == null ? "–" : Amounts.duration(time); } }
+        /** Writes how long a group has had no member and no commit. */
+        public String idle(Row row) {
+            Duration time = idleTimes.get(row.listed().id());
+            return time == null ? "–" : Amounts.duration(time);
+        }
+    }
 
     /** One group with its recent lag. */
     public record Details(Group group, Trend trend) {}
@@ -79,7 +83,9 @@ public String idle(Row row) { Duration time = idleTimes.get(row.listed().id()); 
         List<Row> rows = page.items().stream()
                 .map(listed -> row(visit, listed, described.get(listed.id())))
                 .toList();
-        return visit.page("groups/list", new Listing(page.with(rows), all, groups.idleTimes().byGroup()));
+        return visit.page(
+                "groups/list",
+                new Listing(page.with(rows), all, groups.idleTimes().byGroup()));
     }
 
     private static List<Listed> matching(Visit visit, List<Listed> groups) {

@@ -121,6 +121,7 @@ class ConsoleBrowserTest {
     void seeksAGroupAfterAPreviewAndDeletesIt() throws Exception {
         TopicPartition partition = topicWithGroup("invoices", "billing");
         browser.open(console + "/groups");
+        browser.awaitText(" idle");
         browser.click("billing");
         browser.click("Seek");
         browser.choose("to", "An offset");

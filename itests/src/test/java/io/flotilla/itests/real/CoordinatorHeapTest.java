@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
-/** Kafka's clients meet a broker whose coordinators have room for one group and one transactional id. */
+/** Kafka's clients and an operator meet coordinators with little memory. */
 class CoordinatorHeapTest {
     private static final int PATIENT_MS = 30_000;
     private static final int IMPATIENT_MS = 1_000;
@@ -50,6 +50,48 @@ class CoordinatorHeapTest {
                             .partitionsToOffsetAndMetadata()
                             .get())
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void healthNamesTheLargestHolderUntilAShorterExpiryFreesItsIds() {
+        try (FlotillaCluster cluster = FlotillaCluster.builder().brokers(1).start()) {
+            Cli cli = new Cli(cluster.bootstrapServers(), "");
+            initTransactions(cluster, "sink-" + "1".repeat(2_000), PATIENT_MS);
+            cli.out("cluster config set transaction.coordinator.max.heap.bytes=2000");
+            Await.until(
+                    "the cluster is critical", () -> cli.run("cluster health").exit() == 4);
+            assertThat(cli.run("cluster health").output())
+                    .contains(
+                            "refuses new transactional ids",
+                            "sink-* of User:ANONYMOUS",
+                            "transactional.id.expiration.ms");
+
+            cli.out("cluster config set transactional.id.expiration.ms=1");
+            initTransactions(cluster, "sink-2", PATIENT_MS);
+            Await.until(
+                    "the cluster is healthy", () -> cli.run("cluster health").exit() == 0);
+        }
+    }
+
+    @Test
+    void healthWarnsWhileABrokerCouldNotTakeOverAnother() throws ExecutionException, InterruptedException {
+        try (FlotillaCluster cluster = FlotillaCluster.builder()
+                        .brokers(3)
+                        .topic("t", 1)
+                        .property("offsets.topic.num.partitions", "3")
+                        .property("group.coordinator.max.heap.bytes", "15000")
+                        .start();
+                Admin admin = Admin.create(cluster.clientProperties())) {
+            Cli cli = new Cli(cluster.bootstrapServers(), "");
+            for (int run = 10; run < 40; run++) {
+                commit(admin, "job-" + run, PATIENT_MS).get();
+            }
+            assertThat(cli.run("cluster health").output())
+                    .contains("degraded", "to take over a stopped broker's groups", "job-*");
+            cli.out("cluster config set group.coordinator.max.heap.bytes=1MiB");
+            Await.until(
+                    "the cluster is healthy", () -> cli.run("cluster health").exit() == 0);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.flotilla.itests.real;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
@@ -28,21 +28,30 @@ final class GroupCommandsTest {
         this.cli = new Cli(clients);
     }
 
-    @Test void patternsAndIdleTimesChooseGroupsAndOnlyYesDeletesThem() {
-createWithRecords("cli-bulk");
-for (String group : List.of("cli-bulk-1", "cli-bulk-2", "cli-bulk-kept")) { cli.out("group seek " + group + " --create consumer --topic cli-bulk --to-end"); }
-try (PollingMember member = PollingMember.of(clients, "cli-bulk-3", "cli-bulk", Map.of())) {
-Await.until("the member has joined", () -> !member.assignment().isEmpty());
-String delete = "group delete --regex cli-bulk-[0-9]+";
-assertThat(cli.out(delete)).containsPattern("cli-bulk-2 +classic +[0-9]+ s").doesNotContain("kept", "cli-bulk-3");
-assertThat(cli.out(delete + " --idle 1h --yes")).isEmpty();
-assertThat(cli.run(delete + " --idle 7 --yes").errors()).contains("with its unit");
-assertThat(cli.run("group delete --yes").exit()).isEqualTo(2);
-assertThat(cli.out(delete + " --idle 1ms --yes").lines()).containsExactlyInAnyOrder("Deleted group cli-bulk-1", "Deleted group cli-bulk-2");
-assertThat(cli.out("group list")).contains("cli-bulk-kept", "cli-bulk-3").doesNotContain("cli-bulk-1");
-}}
+    @Test
+    void patternsAndIdleTimesChooseGroupsAndOnlyYesDeletesThem() {
+        createWithRecords("cli-bulk");
+        for (String group : List.of("cli-bulk-1", "cli-bulk-2", "cli-bulk-kept")) {
+            cli.out("group seek " + group + " --create consumer --topic cli-bulk --to-end");
+        }
+        try (PollingMember member = PollingMember.of(clients, "cli-bulk-3", "cli-bulk", Map.of())) {
+            Await.until("the member has joined", () -> !member.assignment().isEmpty());
+            String delete = "group delete --regex cli-bulk-[0-9]+";
+            assertThat(cli.out(delete))
+                    .containsPattern("cli-bulk-2 +classic +[0-9]+ s")
+                    .doesNotContain("kept", "cli-bulk-3");
+            assertThat(cli.out(delete + " --idle 1h --yes")).isEmpty();
+            assertThat(cli.run(delete + " --idle 7 --yes").errors()).contains("with its unit");
+            assertThat(cli.run("group delete --yes").exit()).isEqualTo(2);
+            assertThat(cli.out(delete + " --idle 1ms --yes").lines())
+                    .containsExactlyInAnyOrder("Deleted group cli-bulk-1", "Deleted group cli-bulk-2");
+            assertThat(cli.out("group list"))
+                    .contains("cli-bulk-kept", "cli-bulk-3")
+                    .doesNotContain("cli-bulk-1");
+        }
+    }
 
-@Test
+    @Test
     void aGroupReadsOnWhereItWasMovedTo() {
         createWithRecords("cli-seek-a");
         createWithRecords("cli-seek-b");

@@ -1,6 +1,5 @@
 package io.flotilla.wire.frame;
 
-import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
@@ -37,6 +36,7 @@ import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeMemoryRequest;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
@@ -63,6 +63,7 @@ import io.flotilla.wire.message.LeaveGroupRequest;
 import io.flotilla.wire.message.ListBlockedQueuesRequest;
 import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
+import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
@@ -211,7 +212,6 @@ public enum ApiKey {
     WRITE_SHARE_STATE(WriteShareStateRequest.API),
     SHARE_OFFSETS(ShareOffsetsRequest.API),
     LIST_BLOCKED_QUEUES(ListBlockedQueuesRequest.API),
-    LIST_IDLE_GROUPS(ListIdleGroupsRequest.API),
     LIST_SAVED_TOPICS(ListSavedTopicsRequest.API),
     RESTORE_TOPIC(RestoreTopicRequest.API),
     VERIFY_REMOTE(VerifyRemoteRequest.API),
@@ -223,7 +223,9 @@ public enum ApiKey {
     DESCRIBE_CLIENTS(DescribeClientsRequest.API),
     DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API),
     READ_STATE_LOG(ReadStateLogRequest.API),
-    APPEND_STATE_LOG(AppendStateLogRequest.API);
+    APPEND_STATE_LOG(AppendStateLogRequest.API),
+    DESCRIBE_MEMORY(DescribeMemoryRequest.API),
+    LIST_IDLE_GROUPS(ListIdleGroupsRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

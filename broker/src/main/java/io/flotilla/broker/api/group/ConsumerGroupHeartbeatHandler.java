@@ -76,12 +76,12 @@ public final class ConsumerGroupHeartbeatHandler
                 regexes.client(context.principal().toString(), context.clientAddress()));
         String regex = Objects.requireNonNullElse(request.subscribedTopicRegex(), "");
         if (regex.isEmpty() || request.memberEpoch() < 0) {
-            return submit(request, memberId, caller);
+            return submit(context, request, memberId, caller);
         }
         return caller.regexes()
                 .check(regex)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusal(regex, failure)))
-                .thenComposeAsync(valid -> submit(request, memberId, caller), context.loop());
+                .thenComposeAsync(valid -> submit(context, request, memberId, caller), context.loop());
     }
 
     private static Throwable refusal(String regex, Throwable failure) {
@@ -97,10 +97,12 @@ public final class ConsumerGroupHeartbeatHandler
     }
 
     private CompletableFuture<ConsumerGroupHeartbeatResponse> submit(
-            ConsumerGroupHeartbeatRequest request, String memberId, Caller caller) {
+            RequestContext context, ConsumerGroupHeartbeatRequest request, String memberId, Caller caller) {
         return GroupCalls.reply(
-                coordinators.submit(request.groupId(), machine -> machine.type(ConsumerGroups.class)
-                        .heartbeat(request, memberId, caller)),
+                coordinators.submit(
+                        request.groupId(), machine -> machine.calledBy(request.groupId(), context.principal())
+                                .type(ConsumerGroups.class)
+                                .heartbeat(request, memberId, caller)),
                 Function.identity());
     }
 

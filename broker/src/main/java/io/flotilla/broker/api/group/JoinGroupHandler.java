@@ -5,7 +5,7 @@ import io.flotilla.broker.group.classic.JoinCommand;
 import io.flotilla.broker.group.classic.JoinResult;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.classic.Protocol;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -53,9 +53,16 @@ public final class JoinGroupHandler implements Handler<JoinGroupRequest, JoinGro
                 context.apiVersion() >= MEMBER_ID_REQUIRED_SINCE,
                 context.apiVersion() >= SKIP_ASSIGNMENT_SINCE,
                 request.reason());
-        long requestBytes = HeapSize.of(request) - HeapSize.of(request.protocols());
+        long requestBytes = HeapSize.ofObject(
+                request.groupId(),
+                request.memberId(),
+                request.groupInstanceId(),
+                request.protocolType(),
+                request.reason());
         return GroupCalls.reply(
-                coordinators.submitWaiting(request.groupId(), requestBytes, machine -> machine.join(command)),
+                coordinators.submitWaiting(request.groupId(), requestBytes, machine -> machine.calledBy(
+                                request.groupId(), context.principal())
+                        .join(command)),
                 result -> response(context, result));
     }
 

@@ -1,50 +1,73 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.wire.message.ListIdleGroupsResponse;
-import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.broker.env.Clock;
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import java.util.ArrayList;
-import io.flotilla.wire.message.ListGroupsResponse;
-import io.flotilla.wire.message.ListGroupsRequest;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.request.Handler;
-import io.flotilla.broker.request.Access;
-import io.flotilla.broker.group.ListedGroup;
-import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.GroupMachine;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ListIdleGroupsRequest;
+import io.flotilla.wire.message.ListIdleGroupsResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
 /** ListIdleGroups (32096), for Flotilla's commands: how long each group without members has been unused. */
 @NullMarked
 public final class ListIdleGroupsHandler implements Handler<ListIdleGroupsRequest, ListIdleGroupsResponse> {
-private final GroupCoordinators coordinators;
-private final Clock clock;
+    private final GroupCoordinators coordinators;
+    private final Clock clock;
 
-public ListIdleGroupsHandler(GroupCoordinators coordinators, Clock clock) { this.coordinators = coordinators; this.clock = clock; }
+    public ListIdleGroupsHandler(GroupCoordinators coordinators, Clock clock) {
+        this.coordinators = coordinators;
+        this.clock = clock;
+    }
 
-@Override public ApiKey api() { return ApiKey.LIST_IDLE_GROUPS; }
+    @Override
+    public ApiKey api() {
+        return ApiKey.LIST_IDLE_GROUPS;
+    }
 
-@Override public boolean advertised() { return false; }
+    @Override
+    public boolean advertised() {
+        return false;
+    }
 
-@Override public boolean forCommands() { return true; }
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
 
-@Override public Access<ListIdleGroupsRequest, ListIdleGroupsResponse> access() { return Access.checkedByHandler(); }
+    @Override
+    public Access<ListIdleGroupsRequest, ListIdleGroupsResponse> access() {
+        return Access.checkedByHandler();
+    }
 
-@Override public ListIdleGroupsResponse error(RequestContext context, ListIdleGroupsRequest request, ErrorCode error, String message) {
- return ListIdleGroupsResponse.builder().errorCode(error.code()).build(); }
+    @Override
+    public ListIdleGroupsResponse error(
+            RequestContext context, ListIdleGroupsRequest request, ErrorCode error, String message) {
+        return ListIdleGroupsResponse.builder().errorCode(error.code()).build();
+    }
 
-@Override public CompletableFuture<ListIdleGroupsResponse> handle(RequestContext context, ListIdleGroupsRequest request) {
-Permissions permissions = context.permissions();
-boolean seesAll = permissions.hasOnCluster(Operation.DESCRIBE);
-long now = clock.millis();
-return GroupCalls.reply(coordinators.readAll(GroupMachine::activity), lists -> ListIdleGroupsResponse.builder().groups(lists.stream().flatMap(List::stream)
- .filter(group -> !group.isInUse() && group.lastUsedMs() > 0)
- .filter(group -> seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))
- .map(group -> new ListIdleGroupsResponse.Group(group.groupId(), Math.max(0, now - group.lastUsedMs()))).toList()).build());
-}}
+    @Override
+    public CompletableFuture<ListIdleGroupsResponse> handle(RequestContext context, ListIdleGroupsRequest request) {
+        Permissions permissions = context.permissions();
+        boolean seesAll = permissions.hasOnCluster(Operation.DESCRIBE);
+        long now = clock.millis();
+        return GroupCalls.reply(coordinators.readAll(GroupMachine::activity), lists -> ListIdleGroupsResponse.builder()
+                .groups(lists.stream()
+                        .flatMap(List::stream)
+                        .filter(group -> !group.isInUse() && group.lastUsedMs() > 0)
+                        .filter(group ->
+                                seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))
+                        .map(group -> new ListIdleGroupsResponse.Group(
+                                group.groupId(), Math.max(0, now - group.lastUsedMs())))
+                        .toList())
+                .build());
+    }
+}

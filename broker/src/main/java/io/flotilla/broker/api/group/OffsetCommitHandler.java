@@ -87,7 +87,8 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
         // new topic has heard of its leader, who told this broker too, and before the offset was committed.
         return GroupCalls.reply(
                 coordinators
-                        .submit(request.groupId(), machine -> machine.commit(command))
+                        .submit(request.groupId(), machine -> machine.calledBy(request.groupId(), context.principal())
+                                .commit(command))
                         .thenCompose(results -> caughtUp.get().handle((nothing, failure) -> results)),
                 results -> response(request, known, results, missing));
     }

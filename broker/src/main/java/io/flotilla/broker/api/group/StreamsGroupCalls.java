@@ -5,6 +5,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.streams.StreamsGroups;
+import io.flotilla.broker.security.Principal;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,8 +22,10 @@ public final class StreamsGroupCalls {
         this.gate = gate;
     }
 
-    <R> CompletableFuture<R> submit(String groupId, Function<StreamsGroups, Outcome<R>> command) {
-        return gated(() -> coordinators.submit(groupId, machine -> command.apply(machine.type(StreamsGroups.class))));
+    <R> CompletableFuture<R> submit(Principal caller, String groupId, Function<StreamsGroups, Outcome<R>> command) {
+        return gated(() -> coordinators.submit(
+                groupId,
+                machine -> command.apply(machine.calledBy(groupId, caller).type(StreamsGroups.class))));
     }
 
     <R> CompletableFuture<R> read(String groupId, Function<StreamsGroups, Outcome<R>> command) {

@@ -44,7 +44,7 @@ public final class StreamsGroupHeartbeatHandler
                 context.apiVersion(),
                 topic -> context.permissions().check(Operation.DESCRIBE, ResourceType.TOPIC, topic));
         return GroupCalls.reply(
-                calls.submit(request.groupId(), groups -> groups.heartbeat(request, caller)),
+                calls.submit(context.principal(), request.groupId(), groups -> groups.heartbeat(request, caller)),
                 result -> response(context, request.groupId(), result));
     }
 

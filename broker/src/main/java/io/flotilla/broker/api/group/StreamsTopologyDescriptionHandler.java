@@ -32,7 +32,7 @@ public final class StreamsTopologyDescriptionHandler
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponse> handle(
             RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request) {
         return GroupCalls.reply(
-                calls.submit(request.groupId(), groups -> groups.describeTopology(request)),
+                calls.submit(context.principal(), request.groupId(), groups -> groups.describeTopology(request)),
                 stored ->
                         StreamsGroupTopologyDescriptionUpdateResponse.builder().build());
     }

@@ -3,7 +3,7 @@ package io.flotilla.broker.api.group;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.classic.SyncCommand;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -48,8 +48,17 @@ public final class SyncGroupHandler implements Handler<SyncGroupRequest, SyncGro
                 request.protocolType(),
                 request.protocolName(),
                 assignments);
+        long requestBytes = HeapSize.ofObject(
+                        request.groupId(),
+                        request.memberId(),
+                        request.groupInstanceId(),
+                        request.protocolType(),
+                        request.protocolName())
+                + HeapSize.of(
+                        request.assignments(),
+                        each -> HeapSize.ofObject(each.memberId()) + HeapSize.of(each.assignment()));
         return GroupCalls.reply(
-                coordinators.submitWaiting(request.groupId(), HeapSize.of(request), machine -> machine.sync(command)),
+                coordinators.submitWaiting(request.groupId(), requestBytes, machine -> machine.sync(command)),
                 result -> SyncGroupResponse.builder()
                         .errorCode(result.error().code())
                         .protocolType(result.protocolType())

@@ -73,7 +73,7 @@ public final class AlterShareGroupOffsetsHandler
         String groupId = request.groupId();
         CompletableFuture<?> altered = starts.isEmpty() && !groupId.isEmpty()
                 ? groups.read(groupId, share -> share.checkEmpty(groupId))
-                : groups.whileEmpty(groupId, true, () -> offsets.reset(groupId, starts));
+                : groups.whileEmpty(context.principal(), groupId, true, () -> offsets.reset(groupId, starts));
         return altered.thenApply(done -> AlterShareGroupOffsetsResponse.builder()
                         .responses(results)
                         .build())

@@ -63,7 +63,11 @@ public final class DeleteShareGroupOffsetsHandler
                 .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
                 .map(Topic::topicId)
                 .toList();
-        return groups.whileEmpty(request.groupId(), false, () -> offsets.deleteTopics(request.groupId(), deleted))
+        return groups.whileEmpty(
+                        context.principal(),
+                        request.groupId(),
+                        false,
+                        () -> offsets.deleteTopics(request.groupId(), deleted))
                 .thenApply(done -> DeleteShareGroupOffsetsResponse.builder()
                         .responses(results)
                         .build());

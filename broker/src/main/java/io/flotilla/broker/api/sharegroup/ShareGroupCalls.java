@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.request.Route;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -22,8 +23,10 @@ public final class ShareGroupCalls {
         this.gate = gate;
     }
 
-    <R> CompletableFuture<R> submit(String groupId, Function<ShareGroups, Outcome<R>> command) {
-        return ifEnabled(() -> coordinators.submit(groupId, machine -> command.apply(machine.type(ShareGroups.class))));
+    <R> CompletableFuture<R> submit(Principal caller, String groupId, Function<ShareGroups, Outcome<R>> command) {
+        return ifEnabled(() -> coordinators.submit(
+                groupId,
+                machine -> command.apply(machine.calledBy(groupId, caller).type(ShareGroups.class))));
     }
 
     <R> CompletableFuture<R> read(String groupId, Function<ShareGroups, Outcome<R>> command) {
@@ -31,11 +34,12 @@ public final class ShareGroupCalls {
     }
 
     /** See {@link ShareGroups#whileEmpty}. Every refusal fails the future. */
-    CompletableFuture<Void> whileEmpty(String groupId, boolean create, Supplier<CompletableFuture<?>> work) {
+    CompletableFuture<Void> whileEmpty(
+            Principal caller, String groupId, boolean create, Supplier<CompletableFuture<?>> work) {
         if (groupId.isEmpty()) {
             return CompletableFuture.failedFuture(emptyGroupId());
         }
-        return submit(groupId, groups -> groups.whileEmpty(groupId, create, work))
+        return submit(caller, groupId, groups -> groups.whileEmpty(groupId, create, work))
                 .thenAccept(error -> {
                     if (error != ErrorCode.NONE) {
                         throw new CoordinatorException(error, error.message());

@@ -49,7 +49,9 @@ public final class ShareGroupHeartbeatHandler
             RequestContext context, ShareGroupHeartbeatRequest request) {
         String clientId = Objects.requireNonNullElse(context.clientId(), "");
         return groups.submit(
-                        request.groupId(), share -> share.heartbeat(request, clientId, "/" + context.clientAddress()))
+                        context.principal(),
+                        request.groupId(),
+                        share -> share.heartbeat(request, clientId, "/" + context.clientAddress()))
                 .exceptionally(ShareGroupCalls.refusal((error, message) -> error(context, request, error, message)));
     }
 

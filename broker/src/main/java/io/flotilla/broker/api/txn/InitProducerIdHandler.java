@@ -48,9 +48,8 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
         if (transactionalId != null) {
             ProducerEpoch client = new ProducerEpoch(request.producerId(), request.producerEpoch());
             return coordinators
-                    .run(
-                            transactionalId,
-                            machine -> machine.initProducer(transactionalId, request.transactionTimeoutMs(), client))
+                    .run(transactionalId, machine -> machine.calledBy(transactionalId, context.principal())
+                            .initProducer(transactionalId, request.transactionTimeoutMs(), client))
                     .thenApply(result -> InitProducerIdResponse.builder()
                             .errorCode(Fencing.code(result.error(), context, FENCED_SINCE))
                             .producerId(result.producer().id())

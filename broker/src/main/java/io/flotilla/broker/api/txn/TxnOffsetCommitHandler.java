@@ -172,8 +172,9 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
                 context.apiVersion() >= TOPIC_IDS_SINCE,
                 offsets);
         return verify(request, context.apiVersion() >= V2_SINCE)
-                .thenCompose(write ->
-                        groups.submit(request.groupId(), write, machine -> machine.commitInTransaction(command)));
+                .thenCompose(write -> groups.submit(
+                        request.groupId(), write, machine -> machine.calledBy(request.groupId(), context.principal())
+                                .commitInTransaction(command)));
     }
 
     private CompletableFuture<TransactionalWrite> verify(TxnOffsetCommitRequest request, boolean v2) {

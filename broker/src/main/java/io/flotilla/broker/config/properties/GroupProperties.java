@@ -29,7 +29,8 @@ public final class GroupProperties {
 
     public static final Property<Integer> OFFSETS_RETENTION_MINUTES = Property.integer("offsets.retention.minutes")
             .range(1, INT_MAX)
-            .byDefault("10080").changeable()
+            .byDefault("10080")
+            .changeable()
             .doc("Offsets of a group without members are forgotten after this, in minutes.");
 
     public static final Property<Long> OFFSETS_RETENTION_CHECK_MS = Property.longInteger(
@@ -61,9 +62,10 @@ public final class GroupProperties {
 
     public static final Property<Long> MAX_HEAP_BYTES = Property.longInteger("group.coordinator.max.heap.bytes")
             .range(1024, Long.MAX_VALUE)
+            .changeable()
             .doc(
                     "Estimated heap for the groups that a broker coordinates, with their members and offsets, in bytes. Past it, new groups"
-                            + " must wait, and existing ones may grow by a quarter more. Unset: an eighth of the heap. Kafka has no such limit.");
+                            + " of the largest principals wait, and existing ones use a reserve. Unset: the memory plan decides. Kafka has no such limit.");
 
     public static final Property<Integer> STREAMS_MAX_SIZE = Property.integer("group.streams.max.size")
             .range(1, INT_MAX)

@@ -14,8 +14,9 @@ public final class MetricsProperties {
     public static final Property<Integer> MAX_SERIES = Property.integer("metrics.max.series")
             .range(0, 1_000_000)
             .byDefault("10000")
-            .doc("The most series of active groups, topics, idle groups and partitions in one scrape, in this order of priority."
-                    + " `flotilla_metrics_dropped_series` counts the rest.");
+            .doc(
+                    "The most series of active groups, topics, idle groups and partitions in one scrape, in this order of priority."
+                            + " `flotilla_metrics_dropped_series` counts the rest.");
 
     public static final Property<Integer> TELEMETRY_MAX_BYTES = Property.integer("telemetry.max.bytes")
             .range(1, Integer.MAX_VALUE)

@@ -13,9 +13,10 @@ public final class TransactionProperties {
 
     public static final Property<Long> MAX_HEAP_BYTES = Property.longInteger("transaction.coordinator.max.heap.bytes")
             .range(1024, Long.MAX_VALUE)
+            .changeable()
             .doc(
-                    "Estimated heap for the transactional ids that a broker coordinates, in bytes. Past it, new ids must wait, and the"
-                            + " transactions of existing ones may take a quarter more. Unset: a sixteenth of the heap. Kafka has no such limit.");
+                    "Estimated heap for the transactional ids that a broker coordinates, in bytes. Past it, new ids of the largest"
+                            + " principals wait, and existing ones use a reserve. Unset: the memory plan decides. Kafka has no such limit.");
 
     public static final Property<Integer> TIMEOUT_CHECK_INTERVAL_MS = Property.integer(
                     "transaction.abort.timed.out.transaction.cleanup.interval.ms")
@@ -27,7 +28,8 @@ public final class TransactionProperties {
 
     public static final Property<Integer> ID_EXPIRATION_MS = Property.integer("transactional.id.expiration.ms")
             .range(1, Integer.MAX_VALUE)
-            .byDefault("604800000").changeable()
+            .byDefault("604800000")
+            .changeable()
             .doc("The coordinator removes a transactional id that has been idle for this long, in milliseconds.");
 
     public static final Property<Integer> EXPIRATION_CHECK_INTERVAL_MS = Property.integer(

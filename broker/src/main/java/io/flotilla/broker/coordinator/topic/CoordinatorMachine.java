@@ -12,6 +12,6 @@ public interface CoordinatorMachine extends StateMachine {
         return Outcome.read(null);
     }
 
-/** Starts to remove expired state without waiting for the next regular check. */
-default void expireNow() {}
+    /** Starts to remove expired state without waiting for the next regular check. */
+    default void expireNow() {}
 }

@@ -207,11 +207,14 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
     }
 
     /** Makes the active machines apply a shorter expiry time at once. */
-public final void expireNow() {
-slots.values().forEach(slot -> slot.host().execute(machine -> { machine.expireNow(); return Outcome.read(null); }));
-}
+    public final void expireNow() {
+        slots.values().forEach(slot -> slot.host().execute(machine -> {
+            machine.expireNow();
+            return Outcome.read(null);
+        }));
+    }
 
-/** Requests the topic's creation, without waiting for it. */
+    /** Requests the topic's creation, without waiting for it. */
     public final void createTopic() {
         createTopic.run();
     }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.coordinator.topic;
 
 import java.util.function.LongSupplier;
+
 /**
  * How long coordinators keep idle state, in milliseconds. Nothing expires before the first {@link #update}: until the broker's metadata
  * is current, it may not know that an operator has raised the time. Any thread may read it.
@@ -14,8 +15,13 @@ public final class ExpiryTime implements LongSupplier {
     public void update(long nextMillis, Coordinators<?> coordinators) {
         boolean shortened = millis != NEVER && nextMillis < millis;
         millis = nextMillis;
-        if (shortened) { coordinators.expireNow(); }
+        if (shortened) {
+            coordinators.expireNow();
+        }
     }
 
-    @Override public long getAsLong() { return millis; }
+    @Override
+    public long getAsLong() {
+        return millis;
+    }
 }

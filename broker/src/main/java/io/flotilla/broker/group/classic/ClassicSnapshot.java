@@ -46,7 +46,7 @@ public record ClassicSnapshot(
     public MachineRecord toRecord(long timestamp) {
         Group group = new Group(groupId);
         group.generation = generation;
-        group.protocolType = protocolType;
+        group.setProtocolType(protocolType);
         group.protocol = protocol;
         for (Entry entry : members) {
             Member member = new Member(

@@ -1,10 +1,12 @@
 package io.flotilla.broker.group.classic;
 
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.group.offsets.OffsetTable;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -43,7 +45,7 @@ public final class Group {
     /** Members who have not asked for their assignment in this generation. */
     final Set<String> unsynced = new LinkedHashSet<>();
     /** Ids given out to members who are expected to join with them. */
-    public final Set<String> pending = new LinkedHashSet<>();
+    private final Set<String> pending = new LinkedHashSet<>();
 
     private GroupState state = GroupState.EMPTY;
     private long stateTimestamp = NO_TIMESTAMP;
@@ -52,6 +54,12 @@ public final class Group {
     /** How many members can follow each protocol. */
     private final Map<String, Integer> supporters = new HashMap<>();
 
+    /** The group with its members and pending ids. Offsets count separately, because they outlive a change of type. */
+    private long heapBytes;
+
+    /** Holds {@link #heapBytes} while the group is in a machine; otherwise null. */
+    private HeapAccount account;
+
     public Group(String id) {
         this(id, new OffsetTable());
     }
@@ -59,6 +67,7 @@ public final class Group {
     public Group(String id, OffsetTable offsets) {
         this.id = id;
         this.offsets = offsets;
+        this.heapBytes = OWN_BYTES + HeapSize.of(id);
     }
 
     public GroupState state() {
@@ -98,15 +107,18 @@ public final class Group {
             leader = member.id;
         }
         members.put(member.id, member);
+        grow(member.heapBytes());
         if (member.isStatic()) {
             staticMembers.put(member.instanceId, member.id);
         }
-        pending.remove(member.id);
+        removePending(member.id);
         count(member.protocols, 1);
     }
 
     void remove(Member member) {
-        members.remove(member.id);
+        if (members.remove(member.id) != null) {
+            grow(-member.heapBytes());
+        }
         if (member.isStatic()) {
             staticMembers.remove(member.instanceId, member.id);
         }
@@ -135,7 +147,9 @@ public final class Group {
     void changeProtocols(Member member, List<Protocol> protocols) {
         count(member.protocols, -1);
         member.protocols = protocols;
-        member.protocolBytes = Member.heapBytes(protocols);
+        long bytes = Member.heapBytes(protocols);
+        grow(bytes - member.protocolBytes);
+        member.protocolBytes = bytes;
         member.isRemembered = false;
         count(protocols, 1);
     }
@@ -235,16 +249,58 @@ public final class Group {
         return all;
     }
 
-    /** Estimates the heap that the group takes with its members and offsets. */
+    void assign(Member member, byte[] assignment) {
+        grow(HeapSize.of(assignment) - HeapSize.of(member.assignment));
+        member.assignment = assignment;
+    }
+
+    void setProtocolType(String type) {
+        grow(HeapSize.of(type) - HeapSize.of(protocolType));
+        protocolType = type;
+    }
+
+    /** Returns the ids of the members that are expected to join, for reading only. */
+    public Set<String> pending() {
+        return Collections.unmodifiableSet(pending);
+    }
+
+    void addPending(String memberId) {
+        if (pending.add(memberId)) {
+            grow(PENDING_BYTES + HeapSize.of(memberId));
+        }
+    }
+
+    boolean removePending(String memberId) {
+        boolean removed = pending.remove(memberId);
+        if (removed) {
+            grow(-PENDING_BYTES - HeapSize.of(memberId));
+        }
+        return removed;
+    }
+
+    /** Returns the heap that the group takes without its offsets. */
     public long heapBytes() {
-        long bytes = OWN_BYTES + HeapSize.of(id) + HeapSize.of(protocolType) + offsets.heapBytes();
-        for (Member member : members.values()) {
-            bytes += member.heapBytes();
+        return heapBytes;
+    }
+
+    /** Counts the group and its changes until {@link #release}, and returns it. */
+    public Group countIn(HeapAccount heap) {
+        account = heap;
+        heap.add(id, heapBytes);
+        return this;
+    }
+
+    /** Frees the heap of a group that has left its machine. */
+    public void release() {
+        account.add(id, -heapBytes);
+        account = null;
+    }
+
+    private void grow(long bytes) {
+        heapBytes += bytes;
+        if (account != null) {
+            account.add(id, bytes);
         }
-        for (String memberId : pending) {
-            bytes += PENDING_BYTES + HeapSize.of(memberId);
-        }
-        return bytes;
     }
 
     private boolean supportedByAll(String name) {

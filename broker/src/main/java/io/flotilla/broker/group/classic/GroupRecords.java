@@ -105,7 +105,7 @@ public final class GroupRecords {
     public static Group readGroup(String id, OffsetTable offsets, ByteBuf in) {
         GroupMetadataValue value = GroupMetadataValue.read(in, in.readShort());
         Group group = new Group(id, offsets);
-        group.protocolType = value.protocolType().isEmpty() ? null : value.protocolType();
+        group.setProtocolType(value.protocolType().isEmpty() ? null : value.protocolType());
         group.generation = value.generation();
         group.protocol = value.protocol();
         for (GroupMetadataValue.Member stored : value.members()) {

@@ -1,9 +1,8 @@
 package io.flotilla.broker.group.classic;
 
-import java.util.function.LongSupplier;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.GroupProperties;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * What an administrator decides about groups. Each field is the property of the same meaning.

@@ -2,11 +2,12 @@ package io.flotilla.broker.group.classic;
 
 import static io.flotilla.broker.group.classic.GroupState.STABLE;
 
+import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Held;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -18,18 +19,21 @@ public final class Joins {
     private final Clock clock;
     private final RandomSource random;
     private final Rebalances rebalances;
+    private final HeapAccount heap;
 
     public Joins(
             Map<String, Group> groups,
             GroupSettings settings,
             Clock clock,
             RandomSource random,
-            Rebalances rebalances) {
+            Rebalances rebalances,
+            HeapAccount heap) {
         this.groups = groups;
         this.settings = settings;
         this.clock = clock;
         this.random = random;
         this.rebalances = rebalances;
+        this.heap = heap;
     }
 
     public Outcome<JoinResult> join(JoinCommand command) {
@@ -49,7 +53,9 @@ public final class Joins {
                     ? askMembers(group, memberId)
                     : refuse(memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
         }
-        groups.putIfAbsent(group.id, group);
+        if (groups.putIfAbsent(group.id, group) == null) {
+            group.countIn(heap);
+        }
         return memberId.isEmpty() ? joinWithoutId(group, command) : joinWithId(group, command);
     }
 
@@ -96,7 +102,7 @@ public final class Joins {
         if (member != null) {
             rebalances.remove(group, member, ErrorCode.GROUP_MAX_SIZE_REACHED, effects);
             rebalances.left(group, "group.max.size reached", effects);
-        } else if (group.pending.remove(memberId)) {
+        } else if (group.removePending(memberId)) {
             rebalances.completeIfAllJoined(group, effects);
         }
         return effects.answer(JoinResult.failed("", ErrorCode.GROUP_MAX_SIZE_REACHED));
@@ -118,7 +124,7 @@ public final class Joins {
         String memberId = MemberIds.next(prefix, previous, clock.millis(), random.newUuid());
         MemberIdentity identity = new MemberIdentity(memberId, instanceId);
         if (instanceId == null && command.memberIdRequired()) {
-            group.pending.add(identity.memberId());
+            group.addPending(identity.memberId());
             rebalances.sessions().expect(group, identity.memberId(), command.sessionTimeoutMs());
             return refuse(identity.memberId(), ErrorCode.MEMBER_ID_REQUIRED);
         }
@@ -129,7 +135,7 @@ public final class Joins {
 
     private Outcome<JoinResult> joinWithId(Group group, JoinCommand command) {
         MemberIdentity identity = command.member();
-        if (identity.instanceId() == null && group.pending.contains(identity.memberId())) {
+        if (identity.instanceId() == null && group.pending().contains(identity.memberId())) {
             return add(group, identity, command);
         }
         ErrorCode error = group.check(identity);
@@ -160,7 +166,7 @@ public final class Joins {
         Member member = newMember(identity, command);
         member.isNew = true;
         if (group.members().isEmpty()) {
-            group.protocolType = command.protocolType();
+            group.setProtocolType(command.protocolType());
         }
         group.grewDuringDelay |= group.inInitialDelay;
         group.add(member);

@@ -1,7 +1,7 @@
 package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.Held;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import java.util.List;
 
 /** A member of a group. */
@@ -65,7 +65,7 @@ public final class Member {
     }
 
     static long heapBytes(List<Protocol> protocols) {
-        return HeapSize.of(protocols) + (long) PROTOCOL_BYTES * protocols.size();
+        return HeapSize.of(protocols, Protocol::heapBytes) + (long) PROTOCOL_BYTES * protocols.size();
     }
 
     boolean isStatic() {

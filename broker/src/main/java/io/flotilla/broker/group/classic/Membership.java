@@ -2,7 +2,7 @@ package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.Held;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,7 +90,7 @@ public final class Membership {
     }
 
     private ErrorCode leave(Group group, MemberIdentity identity, Effects effects) {
-        if (group.pending.remove(identity.memberId())) {
+        if (group.removePending(identity.memberId())) {
             rebalances.sessions().end(group, identity.memberId());
             return ErrorCode.NONE;
         }

@@ -117,7 +117,7 @@ public final class Rebalances {
     /** The leader has assigned: the group is stable once its new generation is in the log. */
     void assigned(Group group, Map<String, byte[]> assignments, Effects effects) {
         for (Member member : group.members()) {
-            member.assignment = assignments.getOrDefault(member.id, Member.NO_ASSIGNMENT);
+            group.assign(member, assignments.getOrDefault(member.id, Member.NO_ASSIGNMENT));
         }
         if (!record(group, STABLE, effects)) {
             cancelSyncs(group, ErrorCode.UNKNOWN_SERVER_ERROR, effects);
@@ -274,7 +274,7 @@ public final class Rebalances {
 
     private void cancelSyncs(Group group, ErrorCode error, Effects effects) {
         for (Member member : group.members()) {
-            member.assignment = Member.NO_ASSIGNMENT;
+            group.assign(member, Member.NO_ASSIGNMENT);
             if (member.syncing != null) {
                 effects.deliver(member.syncing, SyncResult.failed(error));
                 member.syncing = null;
@@ -290,7 +290,7 @@ public final class Rebalances {
             return effects.answer(null);
         }
         Member member = group.member(memberId);
-        if (group.pending.remove(memberId)) {
+        if (group.removePending(memberId)) {
             completeIfAllJoined(group, effects);
         } else if (member != null && !member.isWaiting()) {
             String reason = "member " + memberId + " gave no sign of life for its session timeout";

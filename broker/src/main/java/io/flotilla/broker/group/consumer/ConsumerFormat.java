@@ -5,6 +5,7 @@ import io.flotilla.broker.group.membership.GroupFormat;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.RecordKey;
 import io.flotilla.broker.group.membership.TopicPartitions;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.message.ConsumerGroupCurrentMemberAssignmentValue;
 import io.flotilla.wire.message.ConsumerGroupCurrentMemberAssignmentValue.AssignedTopic;
@@ -39,6 +40,25 @@ final class ConsumerFormat implements GroupFormat<ConsumerState, ConsumerMember,
     @Override
     public ConsumerState initialState() {
         return new ConsumerState(0, TreePMap.empty());
+    }
+
+    @Override
+    public long stateBytes(ConsumerState state) {
+        return HeapSize.of(
+                state.matches().entrySet(), match -> HeapSize.of(match.getKey()) + HeapSize.of(match.getValue()));
+    }
+
+    @Override
+    public long memberBytes(ConsumerMember member) {
+        return HeapSize.ofObject(
+                        member.instanceId(),
+                        member.rackId(),
+                        member.clientId(),
+                        member.clientHost(),
+                        member.regex(),
+                        member.assignor())
+                + HeapSize.of(member.topics())
+                + (member.classic() == null ? 0 : HeapSize.of(member.classic().protocols(), Protocol::heapBytes));
     }
 
     @Override

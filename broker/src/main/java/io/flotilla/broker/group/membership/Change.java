@@ -107,7 +107,7 @@ public final class Change<G, M, T extends Comparable<T>> {
      * @throws CoordinatorException if it has none
      */
     public void requireHeap() {
-        heap.require(group.heapBytes() - stored.heapBytes(), isNew);
+        heap.require(group.id(), group.heapBytes() - stored.heapBytes(), isNew);
     }
 
     /** Like {@link #finish} for work without a caller, but drops the change if the heap has no room. The next heartbeat repeats it. */

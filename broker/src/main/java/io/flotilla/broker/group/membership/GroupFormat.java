@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.membership;
 
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.message.Message;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -31,6 +32,16 @@ public interface GroupFormat<G, M, T extends Comparable<T>> {
 
     /** Returns the state of a group without records. */
     G initialState();
+
+    /** Returns the heap that a group's state takes, in bytes. */
+    long stateBytes(G state);
+
+    long memberBytes(M member);
+
+    /** Returns the heap that one assigned partition or task takes. */
+    default long assignedBytes(T assigned) {
+        return HeapSize.SMALL_OBJECT;
+    }
 
     Message groupValue(int epoch, G state);
 

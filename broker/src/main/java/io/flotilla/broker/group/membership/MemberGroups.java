@@ -263,7 +263,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         RecordKey key = RecordKey.read(recordType, keyBytes);
         Roster<G, M, T> known = groups.get(key.groupId());
         Roster<G, M, T> group = (known == null ? new Roster<>(format, key.groupId()) : known).replay(key, value);
-        context.heap().add(group.heapBytes() - (known == null ? 0 : known.heapBytes()));
+        context.heap().add(group.id(), group.heapBytes() - (known == null ? 0 : known.heapBytes()));
         if (group.hasRecords()) {
             groups.put(key.groupId(), group);
         } else {

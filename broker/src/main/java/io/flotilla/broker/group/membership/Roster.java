@@ -1,7 +1,7 @@
 package io.flotilla.broker.group.membership;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupTargetAssignmentMetadataValue;
 import io.netty.buffer.ByteBuf;
@@ -10,8 +10,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
@@ -55,7 +57,7 @@ public final class Roster<G, M, T extends Comparable<T>> {
         this.format = format;
         this.id = id;
         this.state = format.initialState();
-        this.heapBytes = OWN_BYTES + HeapSize.of(id) + HeapSize.of(state);
+        this.heapBytes = OWN_BYTES + HeapSize.of(id) + format.stateBytes(state);
     }
 
     private Roster(Roster<G, M, T> original) {
@@ -181,20 +183,20 @@ public final class Roster<G, M, T extends Comparable<T>> {
             next.targetEpoch = in == null ? null : ConsumerGroupTargetAssignmentMetadataValue.read(in, version);
         } else if (key.type() == types.member()) {
             next.members = in == null ? members.minus(member) : members.plus(member, format.readMember(in, version));
-            next.heapBytes +=
-                    growth(members, next.members, member) + (long) TIMER_BYTES * (next.members.size() - members.size());
+            next.heapBytes += growth(members, next.members, member, format::memberBytes)
+                    + (long) TIMER_BYTES * (next.members.size() - members.size());
         } else if (key.type() == types.target()) {
             next.targets = in == null
                     ? targets.minus(member)
                     : targets.plus(member, Collections.unmodifiableSortedSet(format.readTarget(in, version)));
-            next.heapBytes += growth(targets, next.targets, member);
+            next.heapBytes += growth(targets, next.targets, member, this::assignedBytes);
         } else if (key.type() == types.progress()) {
             next.progress =
                     in == null ? progress.minus(member) : progress.plus(member, format.readProgress(in, version));
             next.moveHoldings(member, progress(member), next.progress(member));
             long moreHeld =
                     (long) next.progress(member).heldCount() - progress(member).heldCount();
-            next.heapBytes += growth(progress, next.progress, member) + HOLDER_BYTES * moreHeld;
+            next.heapBytes += growth(progress, next.progress, member, this::progressBytes) + HOLDER_BYTES * moreHeld;
         } else {
             next.replaceState(format.replayOther(state, key, in, version));
         }
@@ -202,12 +204,27 @@ public final class Roster<G, M, T extends Comparable<T>> {
     }
 
     private void replaceState(G next) {
-        heapBytes += HeapSize.of(next) - HeapSize.of(state);
+        heapBytes += format.stateBytes(next) - format.stateBytes(state);
         state = next;
     }
 
-    private static long growth(Map<String, ?> before, Map<String, ?> after, String member) {
-        return HeapSize.ofEntry(member, after.get(member)) - HeapSize.ofEntry(member, before.get(member));
+    private long assignedBytes(Set<T> assigned) {
+        return HeapSize.of(assigned, format::assignedBytes);
+    }
+
+    private long progressBytes(Progress<T> member) {
+        return HeapSize.SMALL_OBJECT
+                + assignedBytes(member.assigned().keySet())
+                + assignedBytes(member.revoking().keySet());
+    }
+
+    private static <V> long growth(Map<String, V> before, Map<String, V> after, String member, ToLongFunction<V> size) {
+        return entryBytes(after, member, size) - entryBytes(before, member, size);
+    }
+
+    private static <V> long entryBytes(Map<String, V> map, String member, ToLongFunction<V> size) {
+        V value = map.get(member);
+        return value == null ? 0 : HeapSize.ENTRY + HeapSize.of(member) + size.applyAsLong(value);
     }
 
     private void moveHoldings(String member, Progress<T> before, Progress<T> after) {

@@ -1,6 +1,6 @@
 package io.flotilla.broker.group.offsets;
 
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -8,17 +8,22 @@ import java.util.TreeMap;
 
 /** The committed offsets of one group, by topic and partition. */
 public final class OffsetTable {
-    private final SortedMap<String, SortedMap<Integer, CommittedOffset>> topics = new TreeMap<>();
+    /** A topic's entry, its map and its id. */
+    private static final int TOPIC_BYTES = 136;
 
-    /** The sum of {@link #topicBytes} and {@link CommittedOffset#heapBytes} over {@link #topics}. */
-    private long heapBytes;
+    /** A partition number that the JVM does not cache. */
+    private static final int BOXED_BYTES = 16;
+
+    private final SortedMap<String, SortedMap<Integer, CommittedOffset>> topics = new TreeMap<>();
 
     private long lastCommitMs;
 
-/** Returns the time of the latest commit, in milliseconds since the epoch; 0 if there was none. */
-public long lastCommitMs() { return lastCommitMs; }
+    /** Returns the time of the latest commit, in milliseconds since the epoch; 0 if there was none. */
+    public long lastCommitMs() {
+        return lastCommitMs;
+    }
 
-public boolean isEmpty() {
+    public boolean isEmpty() {
         return topics.isEmpty();
     }
 
@@ -35,41 +40,46 @@ public boolean isEmpty() {
         return partitions(topic).get(partition);
     }
 
-    public void put(String topic, int partition, CommittedOffset offset) {
-        heapBytes += growth(topic, partition, offset);
+    /** Returns the heap that it added, in bytes. */
+    public long put(String topic, int partition, CommittedOffset offset) {
+        long growth = growth(topic, partition, offset);
         lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
-topics.computeIfAbsent(topic, name -> new TreeMap<>()).put(partition, offset);
+        SortedMap<Integer, CommittedOffset> partitions = topics.computeIfAbsent(topic, name -> new TreeMap<>());
+        CommittedOffset sibling = partitions.isEmpty() ? offset : partitions.get(partitions.firstKey());
+        partitions.put(partition, offset.sharingWith(sibling));
+        return growth;
     }
 
     /** Estimates the heap that {@link #put} would add. */
     public long growth(String topic, int partition, CommittedOffset offset) {
         Map<Integer, CommittedOffset> partitions = topics.get(topic);
         if (partitions == null) {
-            return topicBytes(topic) + offset.heapBytes();
+            return topicBytes(topic) + entryBytes(partition, offset);
         }
         CommittedOffset before = partitions.get(partition);
-        return offset.heapBytes() - (before == null ? 0 : before.heapBytes());
+        return entryBytes(partition, offset) - entryBytes(partition, before);
     }
 
-    /** Estimates the heap that the offsets take. */
-    public long heapBytes() {
-        return heapBytes;
+    private static long entryBytes(int partition, CommittedOffset offset) {
+        return offset == null ? 0 : offset.heapBytes() + (partition > Byte.MAX_VALUE ? BOXED_BYTES : 0);
     }
 
     private static long topicBytes(String topic) {
-        return HeapSize.ofEntry(topic, Map.of());
+        return TOPIC_BYTES + HeapSize.of(topic);
     }
 
-    public void remove(String topic, int partition) {
+    /** Returns the heap that it freed, in bytes. */
+    public long remove(String topic, int partition) {
         Map<Integer, CommittedOffset> partitions = topics.get(topic);
-        if (partitions != null) {
-            CommittedOffset removed = partitions.remove(partition);
-            heapBytes -= removed == null ? 0 : removed.heapBytes();
-            if (partitions.isEmpty()) {
-                heapBytes -= topicBytes(topic);
-                topics.remove(topic);
-            }
+        if (partitions == null) {
+            return 0;
         }
+        long freed = entryBytes(partition, partitions.remove(partition));
+        if (partitions.isEmpty()) {
+            freed += topicBytes(topic);
+            topics.remove(topic);
+        }
+        return freed;
     }
 
     /** A topic's offsets by partition; empty when there are none. */

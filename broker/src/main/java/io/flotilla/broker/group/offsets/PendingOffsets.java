@@ -1,14 +1,14 @@
 package io.flotilla.broker.group.offsets;
 
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.message.OffsetCommitKey;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,20 +18,31 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class PendingOffsets {
     /** The key of a pending offset without its strings, and its entries in both maps. */
-    private static final int KEY_BYTES = 300;
+    private static final int KEY_BYTES = 360;
 
     /** By group, then partition, then producer id in log order. No map in here is empty. */
     private final Map<String, Map<OffsetCommitKey, Map<Long, CommittedOffset>>> groups = new HashMap<>();
 
-    /** What each producer has written since its last marker, including offsets that were dropped since. */
-    private final Map<Long, Set<OffsetCommitKey>> producers = new HashMap<>();
+    /** What each producer has written since its last marker, including offsets that were dropped since, with the bytes counted for each. */
+    private final Map<Long, Map<OffsetCommitKey, Long>> producers = new HashMap<>();
+
+    private final ObjLongConsumer<String> heap;
+
+    /** Creates an empty set, which tells {@code heap} by how many bytes a group's pending offsets grow or shrink. */
+    public PendingOffsets(ObjLongConsumer<String> heap) {
+        this.heap = heap;
+    }
 
     public void add(long producerId, OffsetCommitKey key, CommittedOffset offset) {
         Map<Long, CommittedOffset> writers = groups.computeIfAbsent(key.group(), group -> new LinkedHashMap<>())
                 .computeIfAbsent(key, partition -> new LinkedHashMap<>());
         writers.remove(producerId);
         writers.put(producerId, offset);
-        producers.computeIfAbsent(producerId, id -> new LinkedHashSet<>()).add(key);
+        long bytes = growth(key.group(), key.topic(), offset);
+        Long before = producers
+                .computeIfAbsent(producerId, id -> new LinkedHashMap<>())
+                .put(key, bytes);
+        heap.accept(key.group(), bytes - (before == null ? 0 : before));
     }
 
     public boolean contains(String groupId, String topic, int partition) {
@@ -43,31 +54,9 @@ public final class PendingOffsets {
         return groups.getOrDefault(groupId, Collections.emptyMap()).keySet();
     }
 
-    /** Estimates the heap that all pending offsets take. */
-    public long heapBytes() {
-        long bytes = 0;
-        for (Set<OffsetCommitKey> keys : producers.values()) {
-            for (OffsetCommitKey key : keys) {
-                bytes += keyBytes(key.group(), key.topic());
-            }
-        }
-        for (Map<OffsetCommitKey, Map<Long, CommittedOffset>> group : groups.values()) {
-            for (Map<Long, CommittedOffset> writers : group.values()) {
-                bytes += writers.values().stream()
-                        .mapToLong(CommittedOffset::heapBytes)
-                        .sum();
-            }
-        }
-        return bytes;
-    }
-
     /** Estimates the heap that {@link #add} adds at most. */
     public static long growth(String groupId, String topic, CommittedOffset offset) {
-        return keyBytes(groupId, topic) + offset.heapBytes();
-    }
-
-    private static long keyBytes(String groupId, String topic) {
-        return KEY_BYTES + HeapSize.of(groupId) + HeapSize.of(topic);
+        return KEY_BYTES + HeapSize.of(groupId) + HeapSize.of(topic) + offset.heapBytes();
     }
 
     /** Drops the pending offsets of a partition, which a later record overrides. */
@@ -80,11 +69,12 @@ public final class PendingOffsets {
 
     /** Ends a producer's transaction and passes on the offsets that take effect. */
     public void end(long producerId, boolean commit, BiConsumer<OffsetCommitKey, CommittedOffset> committed) {
-        Set<OffsetCommitKey> keys = producers.remove(producerId);
+        Map<OffsetCommitKey, Long> keys = producers.remove(producerId);
         if (keys == null) {
             return;
         }
-        for (OffsetCommitKey key : keys) {
+        keys.forEach((key, bytes) -> heap.accept(key.group(), -bytes));
+        for (OffsetCommitKey key : keys.keySet()) {
             Map<Long, CommittedOffset> writers =
                     groups.getOrDefault(key.group(), Collections.emptyMap()).get(key);
             CommittedOffset offset = writers == null ? null : writers.get(producerId);

@@ -3,6 +3,7 @@ package io.flotilla.broker.group.share;
 import io.flotilla.broker.group.membership.GroupFormat;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.TopicPartitions;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ShareGroupCurrentMemberAssignmentValue;
@@ -29,6 +30,17 @@ final class ShareFormat implements GroupFormat<Long, ShareMember, PartitionId> {
     @Override
     public Long initialState() {
         return 0L;
+    }
+
+    @Override
+    public long stateBytes(Long state) {
+        return HeapSize.SMALL_OBJECT;
+    }
+
+    @Override
+    public long memberBytes(ShareMember member) {
+        return HeapSize.ofObject(member.rackId(), member.clientId(), member.clientHost())
+                + HeapSize.of(member.topics());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.flotilla.broker.group.streams;
 import io.flotilla.broker.group.streams.topology.Layout;
 import io.flotilla.broker.group.streams.topology.Status;
 import io.flotilla.broker.group.streams.topology.Topology;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
@@ -62,5 +63,27 @@ public record Application(
     static int partitions(MetadataImage image, String topic) {
         TopicInfo info = image.topic(topic);
         return info == null ? 0 : info.partitions();
+    }
+
+    long heapBytes() {
+        long bytes = HeapSize.of(rackTags) + (topology == null ? 0 : topology.heapBytes());
+        if (description == null) {
+            return bytes;
+        }
+        var graph = description.topologyDescription();
+        return bytes
+                + HeapSize.ofObject(description.groupId(), description.memberId())
+                + HeapSize.of(
+                        graph.subtopologies(),
+                        part -> HeapSize.ofObject(part.subtopologyId())
+                                + HeapSize.of(part.nodes(), Application::nodeBytes))
+                + HeapSize.of(graph.globalStores(), store -> nodeBytes(store.source()) + nodeBytes(store.processor()));
+    }
+
+    private static long nodeBytes(StreamsGroupTopologyDescriptionUpdateRequest.Node node) {
+        return HeapSize.ofObject(node.name(), node.sinkTopic())
+                + HeapSize.of(node.sourceTopics())
+                + HeapSize.of(node.stores())
+                + HeapSize.of(node.successors());
     }
 }

@@ -25,8 +25,8 @@ final class GroupNotes {
         @Nullable
         Endpoints endpoints;
 
-        private Note(HeapAccount heap) {
-            this.lags = new TaskLags(heap);
+        private Note(String groupId, HeapAccount heap) {
+            this.lags = new TaskLags(groupId, heap);
         }
     }
 
@@ -35,13 +35,13 @@ final class GroupNotes {
     }
 
     Note of(String groupId) {
-        return notes.computeIfAbsent(groupId, id -> new Note(heap));
+        return notes.computeIfAbsent(groupId, id -> new Note(groupId, heap));
     }
 
     /** Like {@link #of}, for any thread: it adds no note. */
     Note peek(String groupId) {
         Note note = notes.get(groupId);
-        return note == null ? new Note(heap) : note;
+        return note == null ? new Note(groupId, heap) : note;
     }
 
     /** Drops the notes on deleted groups once they are half of all, so that the cost per call is constant on average. */

@@ -9,6 +9,7 @@ import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.RecordKey;
 import io.flotilla.broker.group.streams.topology.TaskId;
 import io.flotilla.broker.group.streams.topology.Topology;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.StreamsGroupCurrentMemberAssignmentValue;
 import io.flotilla.wire.message.StreamsGroupCurrentMemberAssignmentValue.TaskIds;
@@ -50,6 +51,30 @@ final class StreamsFormat implements GroupFormat<Application, StreamsGroupMember
     @Override
     public Application initialState() {
         return Application.NONE;
+    }
+
+    @Override
+    public long stateBytes(Application state) {
+        return state.heapBytes();
+    }
+
+    @Override
+    public long memberBytes(StreamsGroupMemberMetadataValue member) {
+        return HeapSize.ofObject(
+                        member.instanceId(),
+                        member.rackId(),
+                        member.clientId(),
+                        member.clientHost(),
+                        member.processId())
+                + (member.userEndpoint() == null
+                        ? 0
+                        : HeapSize.ofObject(member.userEndpoint().host()))
+                + HeapSize.of(member.clientTags(), tag -> HeapSize.ofObject(tag.key(), tag.value()));
+    }
+
+    @Override
+    public long assignedBytes(TaskCopy copy) {
+        return HeapSize.SMALL_OBJECT + HeapSize.ofObject(copy.task().subtopology());
     }
 
     @Override

@@ -3,13 +3,14 @@ package io.flotilla.broker.group.streams;
 import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.group.streams.topology.Lag;
 import io.flotilla.broker.group.streams.topology.TaskId;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -23,6 +24,7 @@ final class TaskLags {
     /** An older end would make a member seem closer than it is. It outlasts the longest default heartbeat interval. */
     private static final long MAX_AGE_MS = 20_000;
 
+    private final String groupId;
     private final HeapAccount heap;
     private volatile PMap<String, OffsetReport> reports = HashTreePMap.empty();
     private volatile Ends ends = Ends.NONE;
@@ -32,7 +34,8 @@ final class TaskLags {
         static final Ends NONE = new Ends(Map.of(), Long.MIN_VALUE);
     }
 
-    TaskLags(HeapAccount heap) {
+    TaskLags(String groupId, HeapAccount heap) {
+        this.groupId = groupId;
         this.heap = heap;
     }
 
@@ -42,17 +45,33 @@ final class TaskLags {
 
     /** Throws if the heap has no room for the report; see {@link HeapAccount#require}. */
     void put(String memberId, OffsetReport report) {
-        long growth = HeapSize.ofEntry(memberId, report) - HeapSize.ofEntry(memberId, reports.get(memberId));
-        heap.require(growth, false);
-        heap.add(growth);
+        long growth = heapBytes(memberId, report) - heapBytes(memberId, reports.get(memberId));
+        heap.require(groupId, growth, false);
+        heap.add(groupId, growth);
         reports = reports.plus(memberId, report);
     }
 
     void retain(Set<String> memberIds) {
         List<String> gone = new ArrayList<>(reports.keySet());
         gone.removeIf(memberIds::contains);
-        gone.forEach(memberId -> heap.add(-HeapSize.ofEntry(memberId, reports.get(memberId))));
+        gone.forEach(memberId -> heap.add(groupId, -heapBytes(memberId, reports.get(memberId))));
         reports = reports.minusAll(gone);
+    }
+
+    private static long heapBytes(String memberId, @Nullable OffsetReport report) {
+        if (report == null) {
+            return 0;
+        }
+        List<Set<TaskId>> tables = List.of(
+                report.offsets().keySet(),
+                report.ends().keySet(),
+                report.advancedMs().keySet(),
+                report.stalled());
+        return HeapSize.of(memberId)
+                + HeapSize.of(
+                        tables,
+                        tasks -> HeapSize.of(
+                                tasks, task -> HeapSize.SMALL_OBJECT + HeapSize.ofObject(task.subtopology())));
     }
 
     /** Starts a measurement, unless one is under way or recent. */

@@ -2,10 +2,10 @@ package io.flotilla.broker.share.state;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.ShareCoordinatorProperties;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.Coordinators;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.heap.HeapBudget;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -32,13 +32,13 @@ public final class ShareCoordinators extends Coordinators<ShareStateMachine> {
     /** The topic that holds the state of share partitions. */
     public static final String TOPIC = TopicNames.SHARE_GROUP_STATE;
 
-    private final HeapBudget heap;
+    private final StateMemory heap;
     private final Clock clock;
     private final MetadataCache metadata;
 
     /** Creates the coordinators; {@code createTopic} requests the topic's creation, is called often and must not block. */
     public ShareCoordinators(
-            HeapBudget heap,
+            StateMemory heap,
             Clock clock,
             MetadataCache metadata,
             LeaderTable leaders,

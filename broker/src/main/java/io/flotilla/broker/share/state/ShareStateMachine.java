@@ -3,12 +3,12 @@ package io.flotilla.broker.share.state;
 import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.topic.CoordinatorMachine;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +40,13 @@ public final class ShareStateMachine implements CoordinatorMachine {
     private static final short KEY_TYPE = 0;
     private static final short KEY_VERSION = 0;
 
-    /** What the first state of a share partition takes, for asking before it exists. */
-    private static final int NEW_STATE_BYTES = 256;
+    /** A share partition's key, entry and snapshot, without ranges. */
+    private static final int STATE_BYTES = 176;
+
+    private static final int RANGE_BYTES = 44;
+
+    /** A group's entry and map. */
+    private static final int GROUP_BYTES = 184;
 
     private final Clock clock;
     private final Timers timers;
@@ -55,14 +61,14 @@ public final class ShareStateMachine implements CoordinatorMachine {
     ShareStateMachine(
             Clock clock,
             Timers timers,
-            HeapBudget budget,
+            StateMemory memory,
             Predicate<UUID> isDeletedTopic,
             ToIntFunction<UUID> partitionCounts) {
         this.partitionCounts = partitionCounts;
         this.clock = clock;
         this.timers = timers;
         this.isDeletedTopic = isDeletedTopic;
-        this.heap = new HeapAccount(budget);
+        this.heap = new HeapAccount(memory);
         this.logThrottle = new LogThrottle(clock);
     }
 
@@ -79,7 +85,7 @@ public final class ShareStateMachine implements CoordinatorMachine {
         if (stored != null && request.leaderEpoch() < stored.leaderEpoch()) {
             return refuseRead(ErrorCode.FENCED_LEADER_EPOCH);
         }
-        heap.require(stored == null ? NEW_STATE_BYTES : 0, false);
+        heap.require(request.groupId(), stored == null ? STATE_BYTES : 0, false);
         long now = clock.millis();
         byte[] value = (stored == null ? created(partition, initialState(request.groupId(), partition), now) : stored)
                 .readIn(request.leaderEpoch())
@@ -143,14 +149,14 @@ public final class ShareStateMachine implements CoordinatorMachine {
         for (ShareOffsetsRequest.Reset reset : request.resets()) {
             PartitionId partition = new PartitionId(reset.topicId(), reset.partition());
             if (!isDeletedTopic.test(reset.topicId())) {
-                growth += partitions.containsKey(partition) ? 0 : NEW_STATE_BYTES;
+                growth += partitions.containsKey(partition) ? 0 : STATE_BYTES;
                 Snapshot next = partitions
                         .getOrDefault(partition, created(partition, ShareState.UNSTARTED, now))
                         .resetTo(reset.startOffset());
                 records.add(new MachineRecord(key(groupId, partition), next.encode(now)));
             }
         }
-        heap.require(growth, false);
+        heap.require(request.groupId(), growth, false);
         return Outcome.ofMany(records, new ShareOffsetsResponse(ErrorCode.NONE.code(), List.of()));
     }
 
@@ -176,17 +182,27 @@ public final class ShareStateMachine implements CoordinatorMachine {
             Snapshot next = record.value() == null ? null : Snapshot.decode(record.value());
             Map<PartitionId, Snapshot> partitions = groups.computeIfAbsent(key.groupId(), id -> new LinkedHashMap<>());
             PartitionId partition = new PartitionId(key.topicId(), key.partition());
-            heap.add(HeapSize.ofEntry(partition, next) - HeapSize.ofEntry(partition, partitions.get(partition)));
+            long groupBytes = GROUP_BYTES + HeapSize.of(key.groupId());
+            long growth =
+                    heapBytes(next) - heapBytes(partitions.get(partition)) + (partitions.isEmpty() ? groupBytes : 0);
             partitions.compute(partition, (same, before) -> next);
             if (partitions.isEmpty()) {
                 groups.remove(key.groupId());
+                growth -= groupBytes;
             }
+            heap.add(key.groupId(), growth);
         } catch (MalformedMessageException | IndexOutOfBoundsException | IllegalArgumentException e) {
             logThrottle.log(
                     LOG.atWarn().setCause(e),
                     "Ignoring the malformed record at offset {} of __share_group_state",
                     record.offset());
         }
+    }
+
+    private static long heapBytes(@Nullable Snapshot snapshot) {
+        return snapshot == null
+                ? 0
+                : STATE_BYTES + (long) RANGE_BYTES * snapshot.state().ranges().size();
     }
 
     /** A deposed coordinator could report old offsets, or confirm a deletion because it knows of nothing to delete. */

@@ -2,8 +2,8 @@ package io.flotilla.broker.api.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.group.TestCoordinators;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Route;
@@ -44,7 +44,7 @@ class WaitingRequestsTest {
     @Test
     void aLargeSyncNeedsRoom() {
         bed.leadTopic(1);
-        TestBudgets.exhaust(bed.heap);
+        TestMemory.exhaust(bed.heap);
         SyncGroupRequest request = SyncGroupRequest.builder()
                 .groupId("g")
                 .assignments(Collections.nCopies(10, new SyncGroupRequest.Assignment("m", new byte[LARGE])))

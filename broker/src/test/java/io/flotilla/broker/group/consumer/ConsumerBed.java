@@ -1,11 +1,13 @@
 package io.flotilla.broker.group.consumer;
 
-import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.RandomSource;
@@ -17,8 +19,6 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.membership.TopicPartitions;
 import io.flotilla.broker.group.offsets.TopicPartition;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
@@ -49,7 +49,7 @@ final class ConsumerBed {
     static final int REBALANCE_MS = 20_000;
 
     final TestLoop loop = new TestLoop();
-    final HeapBudget heap = TestBudgets.create(loop);
+    final StateMemory heap = TestMemory.create(loop);
     final TestMetadata metadata = new TestMetadata();
     final TopicInfo topic = metadata.addTopic("t", 4);
     /** Work for other threads; {@link #settle} runs it. */
@@ -96,7 +96,14 @@ final class ConsumerBed {
                 metadata::image,
                 background::add,
                 List.of(context -> new ConsumerGroups(context, ConsumerSettings.of(config))));
-        return new GroupMachine(GroupSettings.of(config, () -> 60_000L * config.get(GroupProperties.OFFSETS_RETENTION_MINUTES)), loop, random, timers, () -> 1 << 20, heap, plugins);
+        return new GroupMachine(
+                GroupSettings.of(config, () -> 60_000L * config.get(GroupProperties.OFFSETS_RETENTION_MINUTES)),
+                loop,
+                random,
+                timers,
+                () -> 1 << 20,
+                heap,
+                plugins);
     }
 
     void failOver() {

@@ -4,8 +4,8 @@ import static io.flotilla.wire.frame.ErrorCode.COORDINATOR_NOT_AVAILABLE;
 import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.group.consumer.ConsumerBed.Client;
-import io.flotilla.broker.heap.TestBudgets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,13 +16,13 @@ class ConsumerHeapTest {
 
     @Test
     void aFullBrokerRefusesNewGroupsAndServesExistingOnes() {
-        long others = TestBudgets.fill(bed.heap);
+        long others = TestMemory.fill(bed.heap);
         assertThat(first.beat()).isEqualTo(COORDINATOR_NOT_AVAILABLE);
         assertThat(bed.list()).isEmpty();
 
-        bed.heap.add(-others);
+        bed.heap.pool().add(-others);
         bed.settle(first);
-        TestBudgets.fill(bed.heap);
+        TestMemory.fill(bed.heap);
         Client second = bed.client("b");
         bed.settle(first, second);
         assertThat(second.owned).hasSize(2);
@@ -31,7 +31,7 @@ class ConsumerHeapTest {
     @Test
     void withoutAReserveMembersStayAndLeaveButNothingGrows() {
         bed.settle(first);
-        TestBudgets.exhaust(bed.heap);
+        TestMemory.exhaust(bed.heap);
         assertThat(bed.client("b").beat()).isEqualTo(COORDINATOR_NOT_AVAILABLE);
         assertThat(first.error(first.full().subscribedTopicNames(List.of("t", "more"))))
                 .isEqualTo(COORDINATOR_NOT_AVAILABLE);
@@ -45,11 +45,11 @@ class ConsumerHeapTest {
         bed.metadata.addTopic("large", 3_000);
         first.topics = List.of("large");
         first.beat();
-        long others = TestBudgets.exhaust(bed.heap);
+        long others = TestMemory.exhaust(bed.heap);
         bed.settle(first);
         assertThat(bed.heap.usedBytes() - others).isLessThan(10_000);
 
-        bed.heap.add(-others);
+        bed.heap.pool().add(-others);
         bed.settle(first);
         assertThat(first.owned).hasSize(3_000);
     }
@@ -59,12 +59,12 @@ class ConsumerHeapTest {
         first.topics = List.of();
         first.regex = "t.*";
         first.beat();
-        long others = TestBudgets.exhaust(bed.heap);
+        long others = TestMemory.exhaust(bed.heap);
         long used = bed.heap.usedBytes();
         bed.settle(first);
         assertThat(bed.heap.usedBytes()).isEqualTo(used);
 
-        bed.heap.add(-others);
+        bed.heap.pool().add(-others);
         bed.settle(first);
         assertThat(first.owned).hasSize(4);
     }

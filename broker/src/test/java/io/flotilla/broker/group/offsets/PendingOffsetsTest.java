@@ -11,7 +11,20 @@ import org.junit.jupiter.api.Test;
 class PendingOffsetsTest {
     private static final OffsetCommitKey KEY = new OffsetCommitKey("g", "t", 0);
 
-    private final PendingOffsets pending = new PendingOffsets();
+    private long heapBytes;
+    private final PendingOffsets pending = new PendingOffsets((group, bytes) -> heapBytes += bytes);
+
+    @Test
+    void anOffsetCountsOnceAndUntilItsTransactionEnds() {
+        CommittedOffset offset = new CommittedOffset(1, -1, "", 0, -1, TopicPartition.NO_TOPIC_ID);
+        pending.add(1, KEY, offset);
+        pending.add(1, KEY, offset);
+        assertThat(heapBytes).isEqualTo(PendingOffsets.growth(KEY.group(), KEY.topic(), offset));
+        pending.drop(KEY);
+        pending.end(1, true, (key, value) -> {});
+        assertThat(heapBytes).isZero();
+    }
+
     private final List<Long> committed = new ArrayList<>();
 
     @Test

@@ -7,12 +7,12 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupPlugins;
 import io.flotilla.broker.group.classic.GroupSettings;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.TestMetadata;
 import io.flotilla.broker.metrics.Metrics;
@@ -146,7 +146,7 @@ class ShareGroupReplayTest {
                 null,
                 timers,
                 () -> 1 << 20,
-                TestBudgets.create(loop),
+                TestMemory.create(loop),
                 plugins);
     }
 }

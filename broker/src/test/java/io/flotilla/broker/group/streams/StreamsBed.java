@@ -5,7 +5,9 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.CommitCommand;
@@ -17,8 +19,6 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.group.streams.topology.Status;
 import io.flotilla.broker.group.streams.topology.Topologies;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataState;
@@ -69,7 +69,7 @@ final class StreamsBed {
     private static final Counter REBALANCES = new Metrics().counter("rebalances", "Assignments");
 
     final TestLoop loop = new TestLoop();
-    final HeapBudget heap = TestBudgets.create(loop);
+    final StateMemory heap = TestMemory.create(loop);
 
     /** Where each changelog partition ends, as its leader says; negative if no leader answers. */
     long changelogEnd;

@@ -3,8 +3,8 @@ package io.flotilla.broker.group.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.group.streams.StreamsBed.Member;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest.TopologyDescription;
 import java.util.List;
 import java.util.Map;
@@ -18,20 +18,20 @@ class StreamsHeapTest {
     @Test
     void reportsAndDescriptionsNeedRoom() {
         bed.settle(member);
-        TestBudgets.exhaust(bed.heap);
+        TestMemory.exhaust(bed.heap);
         member.heartbeat();
 
         assertThatThrownBy(() -> member.upload(new TopologyDescription(List.of(), List.of())))
-                .hasMessageContaining("have filled");
+                .hasMessageContaining("is full");
         member.offsets = Map.of(0, 1L, 1, 1L);
-        assertThatThrownBy(member::heartbeat).hasMessageContaining("have filled");
+        assertThatThrownBy(member::heartbeat).hasMessageContaining("is full");
     }
 
     @Test
     void aDeletedGroupAndARefusedMemberLeaveNothing() {
-        long others = TestBudgets.fill(bed.heap);
-        assertThatThrownBy(bed.member("b", "two")::heartbeat).hasMessageContaining("have filled");
-        bed.heap.add(-others);
+        long others = TestMemory.fill(bed.heap);
+        assertThatThrownBy(bed.member("b", "two")::heartbeat).hasMessageContaining("is full");
+        bed.heap.pool().add(-others);
 
         member.offsets = Map.of(0, 1L, 1, 1L);
         bed.settle(member);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
-import io.flotilla.broker.heap.HeapBudget;
-import io.flotilla.broker.heap.TestBudgets;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.ReadShareStateResponse;
@@ -44,7 +44,7 @@ class ShareStateMachineTest {
                     new StateRange(30, 30, DeliveryState.ARCHIVED, 1)));
 
     private final TestLoop loop = new TestLoop();
-    private final HeapBudget heap = TestBudgets.create(loop);
+    private final StateMemory heap = TestMemory.create(loop);
     private final Set<UUID> deletedTopics = new HashSet<>();
     private MachineHost<ShareStateMachine> host;
     private TestPartition log;
@@ -178,7 +178,7 @@ class ShareStateMachineTest {
     @Test
     void newStateNeedsHeapAndDeletedStateFreesIt() {
         Snapshot first = read(1);
-        long others = TestBudgets.exhaust(heap);
+        long others = TestMemory.exhaust(heap);
         assertThat(submit(machine -> machine.read(new ReadShareStateRequest(GROUP, TOPIC, 1, 1, true))))
                 .isCompletedExceptionally();
         ShareOffsetsRequest reset = offsets()

@@ -1,6 +1,6 @@
 package io.flotilla.broker.group.streams.topology;
 
-import io.flotilla.broker.heap.HeapSize;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyValue;
 import io.flotilla.wire.message.StreamsGroupTopologyValue.CopartitionGroup;
@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The subtopologies of an application and the topics that connect them. Immutable. {@link TopologyRules} tells whether it is valid. */
-public final class Topology implements HeapSize.Measured {
+public final class Topology {
     private final StreamsGroupTopologyValue stored;
     private final SortedMap<String, Subtopology> byId = new TreeMap<>();
     private final SortedMap<String, String> readers = new TreeMap<>();
@@ -39,10 +39,32 @@ public final class Topology implements HeapSize.Measured {
         topics.addAll(readers.keySet());
         topics.addAll(internalTopics.keySet());
         long entries = (long) byId.size() + readers.size() + internalTopics.size() + topics.size();
-        this.heapBytes = HeapSize.of(stored) + HeapSize.ENTRY * entries;
+        this.heapBytes = HeapSize.of(stored.subtopologies(), Topology::subtopologyBytes) + HeapSize.ENTRY * entries;
     }
 
-    @Override
+    private static long subtopologyBytes(Subtopology part) {
+        return HeapSize.ofObject(part.subtopologyId())
+                + HeapSize.of(part.sourceTopics())
+                + HeapSize.of(part.sourceTopicRegex())
+                + HeapSize.of(part.repartitionSinkTopics())
+                + HeapSize.of(part.repartitionSourceTopics(), Topology::topicBytes)
+                + HeapSize.of(part.stateChangelogTopics(), Topology::topicBytes)
+                + HeapSize.of(
+                        part.copartitionGroups(),
+                        group -> indexBytes(group.sourceTopics())
+                                + indexBytes(group.sourceTopicRegex())
+                                + indexBytes(group.repartitionSourceTopics()));
+    }
+
+    private static long topicBytes(TopicInfo topic) {
+        return HeapSize.ofObject(topic.name())
+                + HeapSize.of(topic.topicConfigs(), config -> HeapSize.ofObject(config.key(), config.value()));
+    }
+
+    private static long indexBytes(List<Short> indexes) {
+        return HeapSize.of(indexes, index -> HeapSize.SMALL_OBJECT);
+    }
+
     public long heapBytes() {
         return heapBytes;
     }

@@ -1,0 +1,149 @@
+package io.flotilla.broker.coordinator;
+
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.security.Principal;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides who may add stored state to a pool. Below the limit, everybody may. Above it lies a reserve, which closes to the largest
+ * holders first: new ids may use up to half of it, and existing ids all of it. Sizes are bytes. Thread-safe; callers that ask at the same
+ * time may each get the same capacity.
+ */
+@NullMarked
+public final class StateMemory {
+    /** Beyond this, each principal's further ids count under one pattern. */
+    private static final int MAX_HOLDERS = 4_096;
+
+    /** The reserve is at least this part of the heap, so that a low limit does not stop existing ids. */
+    private static final int HEAP_PER_RESERVE = 32;
+
+    /** What one holder has. */
+    public record Usage(Holder holder, long bytes) {}
+
+    private final MemoryPool pool;
+    private final long minReserveBytes;
+
+    // Neither map has an entry of 0 bytes.
+    private final Map<Holder, Usage> holders = new ConcurrentHashMap<>();
+    private final Map<Principal, Long> principals = new ConcurrentHashMap<>();
+
+    /** The lowest use since it was last below the limit, or since state was loaded. The reserve starts here if the limit is lower. */
+    private final AtomicLong admittedBytes = new AtomicLong();
+
+    private volatile long lastRefusedBytes;
+
+    public StateMemory(MemoryPool pool, long heapBytes) {
+        this.pool = pool;
+        this.minReserveBytes = heapBytes / HEAP_PER_RESERVE;
+    }
+
+    public MemoryPool pool() {
+        return pool;
+    }
+
+    public long usedBytes() {
+        return pool.usedBytes();
+    }
+
+    /** Returns the use at which refusals start. */
+    public long limitBytes() {
+        return Math.max(pool.guaranteedBytes(), pool.limitBytes() - reserveBytes());
+    }
+
+    /** Returns whether the limit is reached, or would still stop what was recently refused. */
+    public boolean isFull() {
+        return !isWithinLimit(pool.isRefusing() ? lastRefusedBytes : 1);
+    }
+
+    /** Returns the largest holders, largest first. */
+    public List<Usage> largest(int count) {
+        return holders.values().stream()
+                .sorted(Comparator.comparingLong(Usage::bytes).reversed())
+                .limit(count)
+                .toList();
+    }
+
+    /** Returns whether a request of an existing id may wait on the heap. */
+    public boolean admitsRequest(long growth) {
+        return excessBytes(growth) <= reserveBytes() / 2;
+    }
+
+    /** Counts and logs a refusal. Clients retry after the returned error. */
+    public CoordinatorException refuse(long growth) {
+        lastRefusedBytes = growth;
+        return new CoordinatorException(ErrorCode.COORDINATOR_NOT_AVAILABLE, pool.refuse());
+    }
+
+    boolean isWithinLimit(long growth) {
+        return growth <= limitBytes() - usedBytes();
+    }
+
+    /** Past the limit, a principal with half of the pool gets no new id. The less another holds, the longer it goes on. */
+    boolean admitsNew(Holder holder, long growth) {
+        double allowance = holder.principal() == null ? 0 : 1 - 2 * share(holder);
+        return allowance > 0 && excessBytes(growth) <= allowance * Math.min(reserveBytes() / 2, limitBytes() / 4);
+    }
+
+    /** Neither one principal nor one id can use up the reserve. */
+    boolean admitsExisting(Holder holder, long idBytes, long growth) {
+        double reserve = (double) reserveBytes();
+        return excessBytes(growth) <= reserve * (1 - share(holder) / 4) - Math.min(reserve, (double) idBytes) / 4;
+    }
+
+    /** Returns the instance under which an id counts, which many ids share. */
+    Holder intern(Holder holder) {
+        boolean overflows = holders.size() >= MAX_HOLDERS && !holders.containsKey(holder);
+        Holder key = overflows ? new Holder(holder.principal(), "*") : holder;
+        Usage known = holders.get(key);
+        return known == null ? key : known.holder();
+    }
+
+    void add(Holder holder, long growth) {
+        attribute(holder, growth);
+        pool.add(growth);
+        if (isWithinLimit(0)) {
+            admitAll();
+        } else {
+            admittedBytes.accumulateAndGet(usedBytes(), Math::min);
+        }
+    }
+
+    /** Changes a holder's part, and leaves the pool's count alone. */
+    void attribute(Holder holder, long growth) {
+        holders.merge(
+                holder,
+                new Usage(holder, growth),
+                (before, added) ->
+                        before.bytes() + growth == 0 ? null : new Usage(before.holder(), before.bytes() + growth));
+        if (holder.principal() != null) {
+            principals.merge(
+                    holder.principal(), growth, (before, added) -> before + added == 0 ? null : before + added);
+        }
+    }
+
+    /** Restores the whole reserve. */
+    void admitAll() {
+        admittedBytes.set(usedBytes());
+    }
+
+    private long reserveBytes() {
+        return Math.max(minReserveBytes, pool.guaranteedBytes() / 4);
+    }
+
+    private long excessBytes(long growth) {
+        return usedBytes() + growth - Math.max(limitBytes(), admittedBytes.get());
+    }
+
+    /** Returns the principal's part of the pool, from 0 to 1. Loaded state with the same pattern counts, since it is likely from the same job. */
+    private double share(Holder holder) {
+        Usage loaded = holders.get(new Holder(null, holder.pattern()));
+        long own = holder.principal() == null ? 0 : principals.getOrDefault(holder.principal(), 0L);
+        return (double) (own + (loaded == null ? 0 : loaded.bytes())) / Math.max(1, usedBytes());
+    }
+}
