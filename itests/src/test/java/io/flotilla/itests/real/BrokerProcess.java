@@ -36,6 +36,7 @@ final class BrokerProcess {
     private Release release = Release.PRESENT;
     private Process process;
     private boolean wanted;
+    private List<String> jvmOptions = List.of();
 
     BrokerProcess(Path home, Site site) {
         this.home = home;
@@ -88,6 +89,10 @@ final class BrokerProcess {
         release = other;
     }
 
+    void setJvmOptions(List<String> options) {
+        jvmOptions = options;
+    }
+
     void start() throws IOException {
         if (isRunning()) {
             throw new IllegalStateException("it runs already, as process " + pid());
@@ -108,6 +113,7 @@ final class BrokerProcess {
         if (PRETOUCHED_MB > 0) {
             words.addAll(List.of("-Xms" + PRETOUCHED_MB + "m", "-XX:+AlwaysPreTouch"));
         }
+        words.addAll(jvmOptions);
         words.addAll(release.equals(Release.PRESENT) ? ClassArchive.OPTIONS : List.of("-cp", release.classPath()));
         words.addAll(List.of(
                 "io.flotilla.broker.cli.Flotilla",

@@ -210,6 +210,11 @@ public final class ProcessCluster implements AutoCloseable {
         return least;
     }
 
+    /** These override the usual options from each broker's next start on. */
+    void setJvmOptions(String... options) {
+        brokers.forEach(broker -> broker.setJvmOptions(List.of(options)));
+    }
+
     /** Starts a broker that is not running. */
     public void startBroker(int id) throws IOException {
         broker(id).start();
