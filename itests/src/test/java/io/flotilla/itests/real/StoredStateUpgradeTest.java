@@ -35,14 +35,18 @@ final class StoredStateUpgradeTest {
     /** A week of a Flink sink with 16 subtasks and a checkpoint a minute. */
     private static final int IDS = 161_280;
 
-    private static final int THREADS = 64;
+    private static final int THREADS = 128;
+
+    /** With few partitions, many ids share each sync. */
+    private static final Map<String, String> FEW_PARTITIONS =
+            Map.of("transaction.state.log.num.partitions", "3", "offsets.topic.num.partitions", "6");
 
     @Test
     void aWeekOfGroupsAndIdsSurvivesAnUpgradeAndTheLossOfABroker() throws Exception {
         Release previous = Release.build(Release.SECOND_COMMIT);
         try (ProcessCluster cluster = ProcessCluster.stopped(3, TestDirectory.empty("stored-state-upgrade"))) {
             for (int id = 1; id <= 3; id++) {
-                cluster.startBroker(id, previous, Map.of());
+                cluster.startBroker(id, previous, FEW_PARTITIONS);
             }
             cluster.awaitReady();
             Clients clients = new Clients(cluster.bootstrap());
