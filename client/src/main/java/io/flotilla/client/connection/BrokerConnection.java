@@ -6,6 +6,9 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.Frames;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.handshake.BrokerVersions;
+import io.flotilla.wire.handshake.LoginRefusedException;
+import io.flotilla.wire.handshake.SaslLogin;
 import io.flotilla.wire.message.AddressTicketRequest;
 import io.flotilla.wire.message.AddressTicketResponse;
 import io.flotilla.wire.message.ApiMessage;
@@ -13,6 +16,7 @@ import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.ResponseHeader;
+import io.flotilla.wire.message.SaslAuthenticateResponse;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SaslHandshakeResponse;
 import io.flotilla.wire.message.UnwritableMessageException;
@@ -27,9 +31,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -62,10 +64,10 @@ public final class BrokerConnection implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
-    private final Map<ApiKey, Short> versions = new EnumMap<>(ApiKey.class);
     private final ClientProfile profile;
     private final ClientSecurity security;
     private final long openedNanos = System.nanoTime();
+    private BrokerVersions versions = BrokerVersions.NONE;
     private int correlationId;
 
     /** How long after opening the connection may start requests: less than its SASL session lasts (KIP-368). */
@@ -95,15 +97,12 @@ public final class BrokerConnection implements AutoCloseable {
             Socket secured =
                     security.tls() == null ? socket : TlsSockets.handshake(socket, address, security.tls(), timeoutMs);
             BrokerConnection connection = new BrokerConnection(address, socket, secured, profile);
-            ApiVersionsResponse offered = connection.negotiate(timeoutMs);
+            connection.negotiate(timeoutMs);
             if (profile.relay() != null) {
-                connection.relay(profile.relay(), offered, timeoutMs);
+                connection.relay(profile.relay(), timeoutMs);
             }
             if (security.login() != null) {
-                long lifetimeMs = new SaslLogin(connection, address, security.login(), timeoutMs).run();
-                if (lifetimeMs > 0) {
-                    connection.usableNanos = TimeUnit.MILLISECONDS.toNanos(lifetimeMs) / 4 * 3;
-                }
+                connection.logIn(security.login(), timeoutMs);
             }
             return connection;
         } catch (UnknownHostException e) {
@@ -118,7 +117,7 @@ public final class BrokerConnection implements AutoCloseable {
         }
     }
 
-    private ApiVersionsResponse negotiate(int timeoutMs) {
+    private void negotiate(int timeoutMs) {
         ApiVersionsRequest request = ApiVersionsRequest.builder()
                 .clientSoftwareName(profile.clientId())
                 .clientSoftwareVersion("1")
@@ -128,33 +127,46 @@ public final class BrokerConnection implements AutoCloseable {
         // Every version begins with the error code. A broker that knows only older ones answers in version 0, and names
         // its highest (KIP-511). Only versions from 3 on report features.
         if (body.getShort(body.readerIndex()) == ErrorCode.UNSUPPORTED_VERSION.code()) {
-            int highest = ((ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, (short) 0))
-                    .apiKeys().stream()
-                            .filter(api -> api.apiKey() == ApiKey.API_VERSIONS.number())
-                            .mapToInt(ApiVersionsResponse.ApiVersion::maxVersion)
-                            .findFirst()
-                            .orElse(0);
-            version = (short) Math.max(0, Math.min(highest, version));
+            ApiVersionsResponse older = (ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, (short) 0);
+            version = new BrokerVersions(older).highest(ApiKey.API_VERSIONS).orElse((short) 0);
             body = exchange(request, version, timeoutMs, Integer.MAX_VALUE);
         }
         ApiVersionsResponse response = (ApiVersionsResponse) read(ApiKey.API_VERSIONS, body, version);
         ClientException.check(response.errorCode(), "asking " + address + " for its versions", null);
-        for (ApiVersionsResponse.ApiVersion offered : response.apiKeys()) {
-            ApiKey.of(offered.apiKey()).ifPresent(api -> {
-                short highest = (short) Math.min(offered.maxVersion(), api.highestVersion());
-                if (highest >= Math.max(offered.minVersion(), api.lowestVersion())) {
-                    versions.put(api, highest);
+        versions = new BrokerVersions(response);
+    }
+
+    private void logIn(ClientSecurity.Login user, int timeoutMs) {
+        SaslLogin login = user.start(address.host());
+        try {
+            while (!login.isComplete()) {
+                ApiMessage response = call(login.nextRequest(), ApiMessage.class, timeoutMs);
+                if (response instanceof SaslAuthenticateResponse token
+                        && token.errorCode() != ErrorCode.SASL_AUTHENTICATION_FAILED.code()) {
+                    // Unlike a refusal, such an error may be retriable.
+                    ClientException.check(token.errorCode(), "logging in to " + address, token.errorMessage());
                 }
-            });
+                login.receive(response);
+            }
+        } catch (LoginRefusedException e) {
+            String advice =
+                    switch (e.reason()) {
+                        case NO_SASL -> "; check the port and security.protocol";
+                        case WRONG_MECHANISM -> "; set sasl.mechanism";
+                        case UNTRUSTED_BROKER -> "; this may not be the broker that you meant";
+                        case WRONG_PASSWORD, OTHER -> "";
+                    };
+            throw ClientException.authentication(
+                    "cannot log in to " + address + " as " + user + ": " + e.getMessage() + advice);
         }
-        return response;
+        if (login.lifetimeMs() > 0) {
+            usableNanos = TimeUnit.MILLISECONDS.toNanos(login.lifetimeMs()) / 4 * 3;
+        }
     }
 
     /** Comes before the login, so that the broker records a failed one with the relayed address too. */
-    private void relay(Relay relay, ApiVersionsResponse offered, int timeoutMs) {
-        if (offered.supportedFeatures().stream()
-                .noneMatch(feature ->
-                        feature.name().equals("flotilla.version") && feature.maxVersion() >= FIRST_WITH_TICKETS)) {
+    private void relay(Relay relay, int timeoutMs) {
+        if (!versions.supports("flotilla.version", FIRST_WITH_TICKETS)) {
             if (relay.allowsOlderBrokers()) {
                 return;
             }
@@ -218,17 +230,17 @@ public final class BrokerConnection implements AutoCloseable {
     }
 
     boolean offers(ApiKey api) {
-        return versions.containsKey(api);
+        return versions.highest(api).isPresent();
     }
 
     private short versionOf(ApiKey api) {
         // Brokers do not announce what only Flotilla knows.
-        Short version = api.isPrivate() ? Short.valueOf(api.highestVersion()) : versions.get(api);
-        if (version == null) {
-            throw ClientException.fatal(
-                    address + " does not offer " + api.title() + " in a version that is known here");
+        if (api.isPrivate()) {
+            return api.highestVersion();
         }
-        return version;
+        return versions.highest(api)
+                .orElseThrow(() -> ClientException.fatal(
+                        address + " does not offer " + api.title() + " in a version that is known here"));
     }
 
     private ByteBuf exchange(ApiMessage request, short version, int timeoutMs, int maxBytes) {
@@ -341,7 +353,7 @@ public final class BrokerConnection implements AutoCloseable {
 
     /** Asks on a new connection which SASL mechanisms the listener has, if this client has no login. */
     private List<String> requiredMechanisms() {
-        if (security.login() != null || !versions.containsKey(ApiKey.SASL_HANDSHAKE)) {
+        if (security.login() != null || !offers(ApiKey.SASL_HANDSHAKE)) {
             return List.of();
         }
         try (BrokerConnection probe = open(address, profile, CONNECT_TIMEOUT_MS)) {

@@ -1,7 +1,9 @@
 package io.flotilla.client.connection;
 
+import io.flotilla.wire.handshake.SaslLogin;
 import io.flotilla.wire.sasl.KerberosLogin;
 import java.util.List;
+import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.NullMarked;
@@ -57,7 +59,7 @@ public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
             String user,
             String password,
             @Nullable KerberosLogin kerberos) {
-        public static final String BEARER = "OAUTHBEARER";
+        public static final String BEARER = SaslLogin.BEARER;
 
         public Login(String mechanism, String user, String password) {
             this(mechanism, user, password, null);
@@ -65,6 +67,13 @@ public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
 
         public Login(KerberosLogin kerberos) {
             this(KerberosLogin.MECHANISM, kerberos.user(), "", kerberos);
+        }
+
+        SaslLogin start(String host) {
+            return kerberos != null
+                    ? SaslLogin.withKerberos(kerberos, host)
+                    : SaslLogin.withSecret(
+                            mechanism, user, password, () -> UUID.randomUUID().toString());
         }
 
         @Override

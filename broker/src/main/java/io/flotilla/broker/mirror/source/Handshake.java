@@ -1,7 +1,5 @@
 package io.flotilla.broker.mirror.source;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
@@ -9,28 +7,20 @@ import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.Mirrors;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.handshake.BrokerVersions;
+import io.flotilla.wire.handshake.LoginRefusedException;
+import io.flotilla.wire.handshake.SaslLogin;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.MetadataResponse;
-import io.flotilla.wire.message.SaslAuthenticateRequest;
-import io.flotilla.wire.message.SaslAuthenticateResponse;
-import io.flotilla.wire.message.SaslHandshakeRequest;
-import io.flotilla.wire.message.SaslHandshakeResponse;
-import io.flotilla.wire.sasl.KerberosClient;
-import io.flotilla.wire.sasl.KerberosException;
 import io.flotilla.wire.sasl.KerberosLogin;
-import io.flotilla.wire.sasl.ScramClient;
-import io.flotilla.wire.sasl.ScramMechanism;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** What a new connection learns before its first request: the broker's versions, the login's lifetime, and the cluster id. */
 final class Handshake {
@@ -49,8 +39,7 @@ final class Handshake {
     private final Endpoint endpoint;
     private final Environment environment;
     private final EventLoop loop;
-    private final Map<Short, ApiVersionsResponse.ApiVersion> versions = new HashMap<>();
-    private boolean mirrors;
+    private BrokerVersions versions = BrokerVersions.NONE;
     private String clusterId = "";
     private long loggedInNanos;
 
@@ -69,8 +58,7 @@ final class Handshake {
         return session.ask(ApiVersionsResponse.class, ApiKey.API_VERSIONS, API_VERSIONS_VERSION, request, TIMEOUT_MS)
                 .thenAccept(this::learn)
                 .thenCompose(nothing -> logIn())
-                .thenCompose(nothing ->
-                        ask(MetadataResponse.class, ApiKey.METADATA, SourceCluster.metadataRequest(List.of())))
+                .thenCompose(nothing -> ask(MetadataResponse.class, SourceCluster.metadataRequest(List.of())))
                 .thenAccept(metadata -> {
                     if (metadata.clusterId() == null) {
                         // A broker that has just started may not know it yet.
@@ -88,16 +76,11 @@ final class Handshake {
 
     /** Returns the newest version that both sides have, up to {@code highest}; throws {@link SourceException} if there is none. */
     short version(ApiKey api, int highest) {
-        if (api == ApiKey.DESCRIBE_MIRRORS && mirrors) {
+        if (api == ApiKey.DESCRIBE_MIRRORS && versions.supports(Feature.FORMAT.title(), Mirrors.FORMAT_VERSION)) {
             // ApiVersions lists no private API.
             return api.lowestVersion();
         }
-        ApiVersionsResponse.ApiVersion theirs = versions.get(api.number());
-        int version = theirs == null ? -1 : Math.min(Math.min(highest, api.highestVersion()), theirs.maxVersion());
-        if (theirs == null || version < Math.max(api.lowestVersion(), theirs.minVersion())) {
-            throw endpoint.tooOld(api);
-        }
-        return (short) version;
+        return versions.highest(api, highest).orElseThrow(() -> endpoint.tooOld(api));
     }
 
     boolean isLoginDue() {
@@ -111,94 +94,67 @@ final class Handshake {
         if (!endpoint.link().protocol().usesSasl()) {
             return CompletableFuture.completedFuture(null);
         }
-        String mechanism = endpoint.link().get(MirrorLinkProperties.SASL_MECHANISM);
         loggedInNanos = environment.clock().nanoTime();
-        return ask(SaslHandshakeResponse.class, ApiKey.SASL_HANDSHAKE, new SaslHandshakeRequest(mechanism))
-                .thenAccept(this::requireMechanism)
-                .thenCompose(nothing -> mechanism.equals(KerberosLogin.MECHANISM)
-                        ? kerberos()
-                        : ScramMechanism.ofName(mechanism).map(this::scram).orElseGet(this::plain));
+        return CompletableFuture.supplyAsync(this::newLogin, Runnable::run)
+                .thenCompose(this::advance)
+                .exceptionally(failure -> {
+                    throw failure.getCause() instanceof LoginRefusedException refused
+                            ? endpoint.loginRefused(refused.getMessage() + advice(refused))
+                            : SourceException.of(failure);
+                });
     }
 
     private void learn(ApiVersionsResponse response) {
         if (response.errorCode() != ErrorCode.NONE.code()) {
             throw endpoint.tooOld(ApiKey.API_VERSIONS);
         }
-        response.apiKeys().forEach(api -> versions.put(api.apiKey(), api));
-        mirrors = response.supportedFeatures().stream()
-                .anyMatch(feature -> feature.name().equals(Feature.FORMAT.title())
-                        && feature.maxVersion() >= Mirrors.FORMAT_VERSION);
+        versions = new BrokerVersions(response);
     }
 
-    private void requireMechanism(SaslHandshakeResponse response) {
-        if (response.errorCode() == ErrorCode.NONE.code()) {
-            return;
+    private SaslLogin newLogin() {
+        String mechanism = endpoint.link().get(MirrorLinkProperties.SASL_MECHANISM);
+        return mechanism.equals(KerberosLogin.MECHANISM)
+                ? SaslLogin.withKerberos(
+                        MirrorLinkProperties.kerberos(endpoint.link()),
+                        endpoint.address().host())
+                : SaslLogin.withSecret(mechanism, option("username"), option("password"), this::nonce);
+    }
+
+    private String nonce() {
+        return Base64.getEncoder().encodeToString(environment.random().secretBytes(NONCE_BYTES));
+    }
+
+    private CompletableFuture<Void> advance(SaslLogin login) {
+        if (login.isComplete()) {
+            lifetimeMs = login.lifetimeMs();
+            return CompletableFuture.completedFuture(null);
         }
-        throw endpoint.loginRefused(
-                response.errorCode() == ErrorCode.ILLEGAL_SASL_STATE.code()
-                                || response.mechanisms().isEmpty()
-                        ? "this listener does not use SASL; check the port and " + endpoint.protocolKey()
-                        : "this listener offers only " + String.join(", ", response.mechanisms()) + "; change "
-                                + endpoint.link().key(MirrorLinkProperties.SASL_MECHANISM));
+        return nextRequest(login)
+                .thenCompose(request -> ask(ApiMessage.class, request))
+                .thenAccept(login::receive)
+                .thenCompose(nothing -> advance(login));
     }
 
-    private CompletableFuture<Void> plain() {
-        return token("\0" + option("username") + "\0" + option("password")).thenAccept(outcome -> {});
+    private CompletableFuture<ApiMessage> nextRequest(SaslLogin login) {
+        if (login.nextWork() == SaslLogin.Work.NONE) {
+            return CompletableFuture.completedFuture(login.nextRequest());
+        }
+        // A silent KDC holds a thread for minutes, so Kerberos has threads of its own.
+        Executor pool = login.nextWork() == SaslLogin.Work.KERBEROS
+                ? environment.scheduler().sharedPool("kerberos", KERBEROS_THREADS)
+                : environment.scheduler().blocking();
+        return CompletableFuture.supplyAsync(login::nextRequest, pool)
+                .whenCompleteAsync((request, failure) -> {}, loop);
     }
 
-    private CompletableFuture<Void> scram(ScramMechanism mechanism) {
-        String nonce = Base64.getEncoder().encodeToString(environment.random().secretBytes(NONCE_BYTES));
-        ScramClient client = new ScramClient(mechanism, option("username"), option("password"), nonce);
-        return token(client.first())
-                // Hashing the password takes thousands of rounds.
-                .thenApplyAsync(client::proof, environment.scheduler().blocking())
-                .whenCompleteAsync((proof, failure) -> {}, loop)
-                .thenCompose(this::token)
-                .thenAccept(client::verify)
-                .exceptionally(failure -> {
-                    throw failure.getCause() instanceof IllegalArgumentException wrong
-                            ? endpoint.loginRefused(wrong.getMessage() + "; check that this is the source's address")
-                            : SourceException.of(failure);
-                });
-    }
-
-    private CompletableFuture<Void> kerberos() {
-        KerberosClient client = new KerberosClient(
-                MirrorLinkProperties.kerberos(endpoint.link()),
-                endpoint.address().host());
-        return kerberos(client, client::first).exceptionally(failure -> {
-            throw failure.getCause() instanceof KerberosException wrong
-                    ? endpoint.loginRefused(wrong.getMessage())
-                    : SourceException.of(failure);
-        });
-    }
-
-    /** A silent KDC holds a thread for minutes, so these steps have threads of their own. */
-    private CompletableFuture<Void> kerberos(KerberosClient client, Supplier<byte[]> step) {
-        return CompletableFuture.supplyAsync(step, environment.scheduler().sharedPool("kerberos", KERBEROS_THREADS))
-                .whenCompleteAsync((token, failure) -> {}, loop)
-                .thenCompose(token -> exchange(token, message -> message))
-                .thenCompose(challenge -> client.isComplete()
-                        ? CompletableFuture.completedFuture(null)
-                        : kerberos(client, () -> client.answer(challenge)));
-    }
-
-    private CompletableFuture<String> token(String token) {
-        String why = "the user name or the password is wrong; correct "
-                + endpoint.link().key(MirrorLinkProperties.JAAS_CONFIG);
-        return exchange(token.getBytes(UTF_8), message -> why).thenApply(answer -> new String(answer, UTF_8));
-    }
-
-    /** Sends a token and returns the source's. {@code explain} turns the message of a refusal into the reason to report. */
-    private CompletableFuture<byte[]> exchange(byte[] token, UnaryOperator<String> explain) {
-        return ask(SaslAuthenticateResponse.class, ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateRequest(token))
-                .thenApply(response -> {
-                    if (response.errorCode() != ErrorCode.NONE.code()) {
-                        throw endpoint.loginRefused(explain.apply(String.valueOf(response.errorMessage())));
-                    }
-                    lifetimeMs = response.sessionLifetimeMs();
-                    return response.authBytes();
-                });
+    private String advice(LoginRefusedException refused) {
+        return switch (refused.reason()) {
+            case NO_SASL -> "; check the port and " + endpoint.protocolKey();
+            case WRONG_MECHANISM -> "; change " + endpoint.link().key(MirrorLinkProperties.SASL_MECHANISM);
+            case WRONG_PASSWORD -> "; correct " + endpoint.link().key(MirrorLinkProperties.JAAS_CONFIG);
+            case UNTRUSTED_BROKER -> "; check that this is the source's address";
+            case OTHER -> "";
+        };
     }
 
     private String option(String name) {
@@ -209,7 +165,8 @@ final class Handshake {
                 .reveal();
     }
 
-    private <R extends ApiMessage> CompletableFuture<R> ask(Class<R> type, ApiKey api, ApiMessage request) {
+    private <R extends ApiMessage> CompletableFuture<R> ask(Class<R> type, ApiMessage request) {
+        ApiKey api = ApiKey.of(request.apiKey()).orElseThrow();
         try {
             return session.ask(type, api, version(api, api.highestVersion()), request, TIMEOUT_MS);
         } catch (SourceException e) {
