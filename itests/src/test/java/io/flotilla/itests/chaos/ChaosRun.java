@@ -1,5 +1,7 @@
 package io.flotilla.itests.chaos;
 
+import io.flotilla.itests.real.Site;
+import java.util.HashMap;
 import io.flotilla.check.Event.Note;
 import io.flotilla.check.History;
 import io.flotilla.check.Violation;
@@ -19,13 +21,14 @@ import java.util.stream.IntStream;
 
 /**
  * One run: a cluster of three under a workload, one fault after the other, and at the end the check of the whole history. A program of its own,
- * for a {@link Sandbox}: {@code ChaosRun DIRECTORY SEED SECONDS FAULT...}. It draws the order of the faults and whom they hit from the
+ * for a {@link Sandbox}: {@code ChaosRun DIRECTORY SEED SECONDS fast|slow FAULT...}. It draws the order of the faults and whom they hit from the
  * seed, and repeats them all until the seconds are over. Exit code 0 is a history without fault.
  */
 final class ChaosRun {
     private static final int BROKERS = 3;
     private static final int PARTITIONS = 6;
     private static final int DISK_MB = 96;
+    private static final int INNER_PORT = 9093;
     private static final int SHOWN = 10;
     private static final int EXPLAINED = 3;
     private static final int LEAST_HOLD_MS = 1500;
@@ -46,8 +49,9 @@ final class ChaosRun {
 
     public static void main(String[] args) throws Exception {
         ChaosRun run = new ChaosRun(Path.of(args[0]), Long.parseLong(args[1]));
-        List<FaultKind> kinds = Arrays.stream(args).skip(3).map(FaultKind::of).toList();
-        List<Violation> violations = run.run(Duration.ofSeconds(Long.parseLong(args[2])), kinds);
+        List<FaultKind> kinds = Arrays.stream(args).skip(4).map(FaultKind::of).toList();
+        Duration atLeast = Duration.ofSeconds(Long.parseLong(args[2]));
+        List<Violation> violations = args[3].equals("slow") ? run.onSlowMachines(atLeast, kinds) : run.onFastMachines(atLeast, kinds);
         if (!violations.isEmpty()) {
             System.out.println(Violation.report(violations, SHOWN));
             run.writeHistory();
@@ -60,24 +64,46 @@ final class ChaosRun {
         return (System.nanoTime() - begin) / 1_000_000;
     }
 
-    private List<Violation> run(Duration atLeast, List<FaultKind> kinds) throws Exception {
+    private List<Violation> onFastMachines(Duration atLeast, List<FaultKind> kinds) throws Exception {
+        try (ProcessCluster cluster = start(network.sites(), Map.of())) {
+            return run(cluster, atLeast, kinds);
+        }
+    }
+
+    /** Each broker has a slower disk and is further away than the one before. */
+    private List<Violation> onSlowMachines(Duration atLeast, List<FaultKind> kinds) throws Exception {
+        try (SlowMachines machines = new SlowMachines(network.sites(), INNER_PORT, directory);
+                ProcessCluster cluster = start(machines.sites(), machines.listeners());
+                OldRecords old = new OldRecords(cluster.bootstrap())) {
+            for (int id = 1; id <= BROKERS; id++) {
+                machines.setDisk(id, 12_000_000 / id, Duration.ofMillis(2L * id));
+                machines.setLink(id, 30_000_000 / id, Duration.ofMillis(2L * id * id));
+            }
+            List<Violation> violations = run(cluster, atLeast, kinds);
+            int passes = old.passes();
+            say("%d passes over the old records, %d MB of slow reads".formatted(passes, machines.bytesRead() / 1_000_000));
+            if (violations.isEmpty()) {
+                Await.until("old records still come from the disks", () -> old.passes() > passes && machines.bytesRead() > 0);
+            }
+            return violations;
+        }
+    }
+
+    private ProcessCluster start(List<Site> sites, Map<String, String> listeners) throws IOException {
         for (int id = 1; id <= BROKERS; id++) {
             DiskFaults.mount(ProcessCluster.data(directory, id), DISK_MB);
         }
-        // Small segments, so that every kind of file there is gets written and recovered; a look at all of it soon; and
-        // disks
-        // that count as full when little is left of the little they have.
-        // A bit that flips in the system's memory of a file is there at once, so every read is to look for it.
-        Map<String, String> properties = Map.of(
-                "log.segment.bytes",
-                "65536",
-                "log.scrub.interval.ms",
-                "3000",
-                "log.dir.min.free.bytes",
-                "8000000",
-                "log.recheck.interval.ms",
-                "0");
-        try (ProcessCluster cluster = ProcessCluster.start(network.sites(), directory, properties)) {
+        Map<String, String> properties = new HashMap<>(listeners);
+        // Small segments, so that every kind of file gets written and recovered.
+        properties.put("log.segment.bytes", "65536");
+        properties.put("log.scrub.interval.ms", "3000");
+        properties.put("log.dir.min.free.bytes", "8000000");
+        // A bit flips in the page cache too, so every read must check for it.
+        properties.put("log.recheck.interval.ms", "0");
+        return ProcessCluster.start(sites, directory, properties);
+    }
+
+    private List<Violation> run(ProcessCluster cluster, Duration atLeast, List<FaultKind> kinds) throws Exception {
             try (Workload workload = new Workload(cluster.bootstrap(), PARTITIONS, history)) {
                 workload.awaitProgress(Settling.RECOVERY);
                 workload.awaitGroup(Settling.RECOVERY);
@@ -106,7 +132,6 @@ final class ChaosRun {
                 awaitVoters(cluster);
                 return violations;
             }
-        }
     }
 
     private void awaitVoters(ProcessCluster cluster) {

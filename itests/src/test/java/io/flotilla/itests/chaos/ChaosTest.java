@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 final class ChaosTest {
     private static final long SEED = Long.getLong("flotilla.chaos.seed", 1);
     private static final long SECONDS = Long.getLong("flotilla.chaos.seconds", 0);
+    private static final String SLOW = "slow";
     private static final Duration MARGIN = Duration.ofMinutes(4);
 
     @BeforeAll
@@ -41,12 +42,19 @@ final class ChaosTest {
         survives("disks", "wipe", "flip", "flip-while-down", "fill");
     }
 
+    @Test
+    void faultsStrikeSlowDisksAndLinksBesideAConsumerOfOldRecords() {
+        SlowMachines.assumeWorks();
+        survives(SLOW, "kill", "pause", "kill-all", "isolate", "part", "wipe", "flip");
+    }
+
     private static void survives(String name, String... faults) {
         String only = System.getProperty("flotilla.chaos.faults", String.join(",", faults));
         List<String> arguments = new ArrayList<>();
         arguments.add(TestDirectory.empty("chaos-" + name).toString());
         arguments.add(Long.toString(SEED));
         arguments.add(Long.toString(SECONDS));
+        arguments.add(name.equals(SLOW) ? SLOW : "fast");
         arguments.addAll(List.of(only.split(",")));
         Command.Result result = Sandbox.java(ChaosRun.class, List.of("-Xmx512m", "-XX:+UseSerialGC"), arguments)
                 .within(MARGIN.plusSeconds(SECONDS))

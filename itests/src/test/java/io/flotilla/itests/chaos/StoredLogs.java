@@ -42,7 +42,7 @@ final class StoredLogs {
     }
 
     private static ReplicaLog log(String replica, Partition partition, Path directory) throws IOException {
-        boolean keyed = !partition.topic().startsWith("__");
+        boolean keyed = partition.topic().equals(Workload.topic());
         List<Stored> records = new ArrayList<>();
         CRC32C checksum = new CRC32C();
         for (Path file : list(directory)) {

@@ -11,14 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs {@code flotilla cluster test} as an operator would, on tiered topics, and ends it as Ctrl-C does. */
+/** Runs {@code flotilla cluster test} as an operator would, and ends it as Ctrl-C does. */
 public final class ClusterTestLoad implements Load {
     private static final String LONGER_THAN_ANY_RUN = "43200";
 
     private final Process process;
     private final Path verdict;
 
+    /** Writes slowly, to tiered topics. */
     public ClusterTestLoad(Login app, Path directory) throws IOException {
+        this(app.bootstrap(), directory, List.of("--command-config=" + app.file(), "--prefix=app-test-", "--rate=20", "--partitions=2", "--config=remote.storage.enable=true", "--config=local.retention.bytes=256KiB"));
+    }
+
+    public ClusterTestLoad(String bootstrap, Path directory, List<String> options) throws IOException {
         verdict = directory.resolve("cluster-test.out");
         Path progress = directory.resolve("cluster-test.log");
         List<String> words = new ArrayList<>();
@@ -26,10 +31,8 @@ public final class ClusterTestLoad implements Load {
         words.addAll(
                 List.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", Release.PRESENT.classPath()));
         words.addAll(List.of("io.flotilla.broker.cli.Flotilla", "cluster", "test", "--minutes", LONGER_THAN_ANY_RUN));
-        words.addAll(List.of(
-                "--bootstrap", app.bootstrap(), "--command-config", app.file().toString()));
-        words.addAll(List.of("--prefix", "app-test-", "--rate", "20", "--partitions", "2"));
-        words.addAll(List.of("-c", "remote.storage.enable=true", "-c", "local.retention.bytes=256KiB"));
+        words.addAll(List.of("--bootstrap", bootstrap));
+        words.addAll(options);
         process = new ProcessBuilder(words)
                 .redirectOutput(verdict.toFile())
                 .redirectError(progress.toFile())

@@ -1,0 +1,129 @@
+package io.flotilla.itests.chaos;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.flotilla.itests.real.Command;
+import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.real.Site;
+import java.io.IOException;
+import java.nio.ByteOrder;
+import java.nio.LongBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Gives real brokers the disks and links of a cloud, scaled down. {@code slowdisk.c} is preloaded into each broker, and
+ * {@code slowlink.c} listens at its address. Nothing is slow until a speed is set.
+ */
+public final class SlowMachines implements AutoCloseable {
+    private static final String SOURCES = "src/test/resources/slow/";
+    private static final int CONTROL_BYTES = 4096;
+
+    // Positions in the two programs' `struct control`.
+    private static final int LATENCY_MICROS = 0;
+    private static final int BYTES_PER_SECOND = 1;
+    private static final int BYTES_WRITTEN = 2;
+    private static final int BYTES_READ = 3;
+
+    private record Machine(Site site, LongBuffer disk, LongBuffer link, Process proxy) {}
+
+    private final List<Machine> machines = new ArrayList<>();
+    private final int innerPort;
+
+    /**
+     * Compiles the programs into the cluster's directory, and starts the proxies.
+     *
+     * @param sites with the same port, and addresses that differ only in their last number: the broker's id
+     * @param innerPort where each broker listens behind its proxy
+     */
+    public SlowMachines(List<Site> sites, int innerPort, Path directory) throws IOException {
+        this.innerPort = innerPort;
+        String library = directory.resolve("slowdisk.so").toString();
+        String proxy = directory.resolve("slowlink").toString();
+        Command.of("gcc", "-O1", "-shared", "-fPIC", "-o", library, SOURCES + "slowdisk.c", "-ldl", "-lpthread").run().orFail();
+        Command.of("gcc", "-O1", "-o", proxy, SOURCES + "slowlink.c", "-lpthread").run().orFail();
+        for (Site site : sites) {
+            int id = machines.size() + 1;
+            Path disk = directory.resolve("disk-" + id);
+            Path link = directory.resolve("link-" + id);
+            Path data = ProcessCluster.data(directory, id);
+            List<String> prefix = at(site, "env", "LD_PRELOAD=" + library, "SLOWDISK_DIR=" + data, "SLOWDISK_CONTROL=" + disk);
+            machines.add(new Machine(
+                    new Site(site.host(), site.port(), site.metricsPort(), prefix),
+                    control(disk),
+                    control(link),
+                    new ProcessBuilder(at(site, proxy, site.host(), site.port(), innerPort, link))
+                            .redirectError(ProcessBuilder.Redirect.INHERIT)
+                            .start()));
+        }
+    }
+
+    /** Skips the test unless this machine can run the programs. */
+    public static void assumeWorks() {
+        assumeTrue(
+                System.getProperty("os.name").equals("Linux") && Command.of("gcc", "--version").works(),
+                "slow disks and links need Linux and gcc");
+    }
+
+    private static List<String> at(Site site, Object... words) {
+        return Stream.concat(site.prefix().stream(), Stream.of(words).map(Object::toString)).toList();
+    }
+
+    private static LongBuffer control(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, CREATE_NEW, READ, WRITE)) {
+            return channel.map(FileChannel.MapMode.READ_WRITE, 0, CONTROL_BYTES).order(ByteOrder.nativeOrder()).asLongBuffer();
+        }
+    }
+
+    public List<Site> sites() {
+        return machines.stream().map(Machine::site).toList();
+    }
+
+    /** Returns the broker properties that send peers and clients through the proxies. */
+    public Map<String, String> listeners() {
+        Site first = machines.get(0).site();
+        String host = "PLAINTEXT://" + first.host().replaceFirst("\\d+$", ProcessCluster.ID) + ":";
+        return Map.of("listeners", host + innerPort, "advertised.listeners", host + first.port());
+    }
+
+    /** The latency applies to each sync, and to each read of old records. */
+    public void setDisk(int broker, long bytesPerSecond, Duration latency) {
+        set(machines.get(broker - 1).disk(), bytesPerSecond, latency);
+    }
+
+    /** Applies to the connections that the broker accepts. */
+    public void setLink(int broker, long bytesPerSecond, Duration roundTrip) {
+        set(machines.get(broker - 1).link(), bytesPerSecond, roundTrip);
+    }
+
+    private static void set(LongBuffer control, long bytesPerSecond, Duration latency) {
+        control.put(BYTES_PER_SECOND, bytesPerSecond).put(LATENCY_MICROS, latency.toNanos() / 1000);
+    }
+
+    /** Returns the bytes that all disks have synced so far. */
+    public long bytesWritten() {
+        return sumOfDisks(BYTES_WRITTEN);
+    }
+
+    /** Returns the bytes of all reads that had to wait for a disk. */
+    long bytesRead() {
+        return sumOfDisks(BYTES_READ);
+    }
+
+    private long sumOfDisks(int counter) {
+        return machines.stream().mapToLong(machine -> machine.disk().get(counter)).sum();
+    }
+
+    @Override
+    public void close() {
+        machines.forEach(machine -> machine.proxy().destroyForcibly());
+    }
+}
