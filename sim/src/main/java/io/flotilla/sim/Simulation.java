@@ -6,11 +6,14 @@ import io.flotilla.check.History;
 import io.flotilla.check.Violation;
 import io.flotilla.sim.cluster.Health;
 import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.cluster.SlowHardware;
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.faults.FaultDriver;
 import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.oracles.QueueOracle;
 import io.flotilla.sim.workloads.AdminWorkload;
 import io.flotilla.sim.workloads.BalanceWorkload;
+import io.flotilla.sim.workloads.BulkWorkload;
 import io.flotilla.sim.workloads.BystanderWorkload;
 import io.flotilla.sim.workloads.ConsumerWorkload;
 import io.flotilla.sim.workloads.DirectoryMoves;
@@ -181,6 +184,9 @@ final class Simulation {
     }
 
     private void play() {
+        if (mix.slow()) {
+            SlowHardware.install(cluster, network);
+        }
         cluster.all().forEach(broker -> world.after(broker.id() * 30 * SimWorld.MILLIS, broker::start));
         createTopics();
         addWorkloads();
@@ -248,6 +254,9 @@ final class Simulation {
         if (mix.flood()) {
             createTopic(FloodWorkload.TOPIC, FloodWorkload.REPLICAS, FloodWorkload.CONFIGS);
         }
+        if (mix.slow()) {
+            createTopic(BulkWorkload.TOPIC, REPLICAS, BulkWorkload.CONFIGS);
+        }
         world.runUntil(missingTopics::isEmpty, BOOT_SECONDS, () -> "the topics " + missingTopics + " cannot be made");
     }
 
@@ -314,6 +323,12 @@ final class Simulation {
         if (mix.streams()) {
             var sources = new StreamsWorkload.Sources(TOPICS.get(0), BystanderWorkload.TOPIC);
             workloads.add(new StreamsWorkload(this::newClient, options.brokers(), sources, oracle));
+        }
+        if (mix.slow()) {
+            for (int i = 0; i < PARTITIONS; i++) {
+                workloads.add(new BulkWorkload(newClient("bulk" + i), health, i));
+            }
+            cluster.all().forEach(broker -> new QueueOracle(world, broker, SlowHardware.FOLLOWER_BYTES).check());
         }
         if (mix.racks()) {
             placements.add(new LeaderRackWorkload(newClient("racks"), cluster, ALL_TOPICS));

@@ -1,6 +1,8 @@
 package io.flotilla.sim;
 
+import io.flotilla.sim.cluster.SlowHardware;
 import io.flotilla.sim.faults.Fault;
+import io.flotilla.sim.workloads.BulkWorkload;
 import io.flotilla.sim.workloads.FloodWorkload;
 import io.flotilla.sim.workloads.LeaderRackWorkload;
 import io.flotilla.sim.workloads.TierWorkload;
@@ -18,22 +20,35 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param flood whether brokers have a small request budget, and a {@link FloodWorkload} tries to use it up
  * @param racks whether brokers have racks, among which a {@link LeaderRackWorkload} chooses
+ * @param slow whether brokers have {@link SlowHardware}, which a {@link BulkWorkload} saturates
  */
 @NullMarked
-record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean streams, boolean flood, boolean racks) {
+record WorkloadMix(
+        boolean tiered,
+        boolean share,
+        boolean deadLetters,
+        boolean streams,
+        boolean flood,
+        boolean racks,
+        boolean slow) {
     /** The flooded topic has two replicas, so it has no majority left if one of them loses data. */
     private static final Set<Fault> LOSE_DATA =
             EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.BAD_SECTOR, Fault.DISK_FAILURE);
 
     static WorkloadMix draw(long seed, boolean cachesWrites, RandomGenerator random) {
-        boolean flood = random.nextInt(6) == 0 && !cachesWrites;
+        boolean slow = isSlow(seed);
+        boolean flood = random.nextInt(6) == 0 && !cachesWrites && !slow;
         boolean racks = seed % 3 == 0;
         if (random.nextInt(4) == 0) {
-            return new WorkloadMix(true, true, true, true, flood, racks);
+            return new WorkloadMix(true, true, true, true, flood, racks, slow);
         }
         boolean share = random.nextInt(4) == 0;
         return new WorkloadMix(
-                seed % 5 == 0, share, share && random.nextBoolean(), random.nextInt(4) == 0, flood, racks);
+                seed % 5 == 0, share, share && random.nextBoolean(), random.nextInt(4) == 0, flood, racks, slow);
+    }
+
+    static boolean isSlow(long seed) {
+        return seed % 7 == 2;
     }
 
     /** Returns the broker properties that these workloads need. */
@@ -45,6 +60,9 @@ record WorkloadMix(boolean tiered, boolean share, boolean deadLetters, boolean s
         }
         if (flood) {
             properties.putAll(FloodWorkload.PROPERTIES);
+        }
+        if (slow) {
+            properties.putAll(SlowHardware.PROPERTIES);
         }
         if (racks) {
             properties.put("broker.rack", LeaderRackWorkload.RACK);

@@ -15,6 +15,13 @@ public final class WrongLog {
         }
     };
 
+    public static final LogRules UNBOUNDED_FLUSH_ROUND = new LogRules() {
+        @Override
+        public boolean boundsFlushRounds() {
+            return false;
+        }
+    };
+
     public static final LogRules MARKER_COMPACTED_TOO_EARLY = new LogRules() {
         @Override
         long markersBelow(long offsetEverywhere) {

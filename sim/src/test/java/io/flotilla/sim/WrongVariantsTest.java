@@ -65,6 +65,18 @@ class WrongVariantsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"UNBOUNDED_FLUSH_ROUND, for a working disk", "UNBOUNDED_FOLLOWER, unwritten bytes"})
+    void isCaughtOnSlowHardware(WrongVariant wrong, String finding) {
+        SimResult caught = LongStream.rangeClosed(1, MOST_SEEDS)
+                .filter(WorkloadMix::isSlow)
+                .mapToObj(seed -> Simulation.run(wrong.options(seed), wrong.variant))
+                .filter(result -> Seeds.report(result).contains(finding))
+                .findFirst()
+                .orElseThrow();
+        assertThat(Simulation.run(caught.options()).failure()).isNull();
+    }
+
+    @ParameterizedTest
     @MethodSource("variants")
     void isCaught(WrongVariant wrong) {
         SimResult caught = LongStream.rangeClosed(1, MOST_SEEDS)

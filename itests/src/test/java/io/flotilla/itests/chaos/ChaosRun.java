@@ -1,18 +1,18 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.itests.real.Site;
-import java.util.HashMap;
 import io.flotilla.check.Event.Note;
 import io.flotilla.check.History;
 import io.flotilla.check.Violation;
 import io.flotilla.itests.real.Await;
 import io.flotilla.itests.real.Command;
 import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.real.Site;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -51,7 +51,8 @@ final class ChaosRun {
         ChaosRun run = new ChaosRun(Path.of(args[0]), Long.parseLong(args[1]));
         List<FaultKind> kinds = Arrays.stream(args).skip(4).map(FaultKind::of).toList();
         Duration atLeast = Duration.ofSeconds(Long.parseLong(args[2]));
-        List<Violation> violations = args[3].equals("slow") ? run.onSlowMachines(atLeast, kinds) : run.onFastMachines(atLeast, kinds);
+        List<Violation> violations =
+                args[3].equals("slow") ? run.onSlowMachines(atLeast, kinds) : run.onFastMachines(atLeast, kinds);
         if (!violations.isEmpty()) {
             System.out.println(Violation.report(violations, SHOWN));
             run.writeHistory();
@@ -81,9 +82,12 @@ final class ChaosRun {
             }
             List<Violation> violations = run(cluster, atLeast, kinds);
             int passes = old.passes();
-            say("%d passes over the old records, %d MB of slow reads".formatted(passes, machines.bytesRead() / 1_000_000));
+            say("%d passes over the old records, %d MB of slow reads"
+                    .formatted(passes, machines.bytesRead() / 1_000_000));
             if (violations.isEmpty()) {
-                Await.until("old records still come from the disks", () -> old.passes() > passes && machines.bytesRead() > 0);
+                Await.until(
+                        "old records still come from the disks",
+                        () -> old.passes() > passes && machines.bytesRead() > 0);
             }
             return violations;
         }
@@ -104,34 +108,34 @@ final class ChaosRun {
     }
 
     private List<Violation> run(ProcessCluster cluster, Duration atLeast, List<FaultKind> kinds) throws Exception {
-            try (Workload workload = new Workload(cluster.bootstrap(), PARTITIONS, history)) {
-                workload.awaitProgress(Settling.RECOVERY);
-                workload.awaitGroup(Settling.RECOVERY);
-                Stage stage = new Stage(
-                        cluster,
-                        network,
-                        random,
-                        Workload.topic(),
-                        broker -> workload.read(
-                                "reader " + random.nextInt(1000) + " after a flip",
-                                Map.of("client.rack", "rack" + broker)));
-                do {
-                    for (FaultKind kind : stage.shuffled(kinds)) {
-                        if (kind.losesData()) {
-                            // Raft survives the loss of one copy at a time: a second one only when the first is made
-                            // good.
-                            awaitVoters(cluster);
-                        }
-                        happen(kind.draw(stage, cluster.running()), workload);
+        try (Workload workload = new Workload(cluster.bootstrap(), PARTITIONS, history)) {
+            workload.awaitProgress(Settling.RECOVERY);
+            workload.awaitGroup(Settling.RECOVERY);
+            Stage stage = new Stage(
+                    cluster,
+                    network,
+                    random,
+                    Workload.topic(),
+                    broker -> workload.read(
+                            "reader " + random.nextInt(1000) + " after a flip",
+                            Map.of("client.rack", "rack" + broker)));
+            do {
+                for (FaultKind kind : stage.shuffled(kinds)) {
+                    if (kind.losesData()) {
+                        // Raft survives the loss of one copy at a time: a second one only when the first is made
+                        // good.
+                        awaitVoters(cluster);
                     }
-                } while (nowMs() < atLeast.toMillis());
-                List<Violation> violations = new Settling(history, workload, () -> directories(cluster)).settle();
-                say("%d events with seed %d, %d violations"
-                        .formatted(history.entries().size(), seed, violations.size()));
-                explain(cluster, violations);
-                awaitVoters(cluster);
-                return violations;
-            }
+                    happen(kind.draw(stage, cluster.running()), workload);
+                }
+            } while (nowMs() < atLeast.toMillis());
+            List<Violation> violations = new Settling(history, workload, () -> directories(cluster)).settle();
+            say("%d events with seed %d, %d violations"
+                    .formatted(history.entries().size(), seed, violations.size()));
+            explain(cluster, violations);
+            awaitVoters(cluster);
+            return violations;
+        }
     }
 
     private void awaitVoters(ProcessCluster cluster) {

@@ -30,7 +30,8 @@ final class OldRecords implements AutoCloseable {
             NewTopic topic = new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(Map.of("segment.bytes", "4000000"));
             admin.createTopics(List.of(topic)).all().get();
             for (int i = 0; i < RECORDS; i++) {
-                producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, new byte[RECORD_BYTES])).get();
+                producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, new byte[RECORD_BYTES]))
+                        .get();
             }
         }
         thread = new Thread(() -> read(bootstrap), "reader of old records");
@@ -39,7 +40,9 @@ final class OldRecords implements AutoCloseable {
 
     private void read(String bootstrap) {
         try (var consumer = Reader.consumer(bootstrap, Map.of())) {
-            consumer.assign(IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(TOPIC, i)).toList());
+            consumer.assign(IntStream.range(0, PARTITIONS)
+                    .mapToObj(i -> new TopicPartition(TOPIC, i))
+                    .toList());
             while (!stopped) {
                 consumer.assignment().forEach(partition -> consumer.seek(partition, 0));
                 int read = 0;

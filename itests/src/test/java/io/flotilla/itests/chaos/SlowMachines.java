@@ -48,14 +48,19 @@ public final class SlowMachines implements AutoCloseable {
         this.innerPort = innerPort;
         String library = directory.resolve("slowdisk.so").toString();
         String proxy = directory.resolve("slowlink").toString();
-        Command.of("gcc", "-O1", "-shared", "-fPIC", "-o", library, SOURCES + "slowdisk.c", "-ldl", "-lpthread").run().orFail();
-        Command.of("gcc", "-O1", "-o", proxy, SOURCES + "slowlink.c", "-lpthread").run().orFail();
+        Command.of("gcc", "-O1", "-shared", "-fPIC", "-o", library, SOURCES + "slowdisk.c", "-ldl", "-lpthread")
+                .run()
+                .orFail();
+        Command.of("gcc", "-O1", "-o", proxy, SOURCES + "slowlink.c", "-lpthread")
+                .run()
+                .orFail();
         for (Site site : sites) {
             int id = machines.size() + 1;
             Path disk = directory.resolve("disk-" + id);
             Path link = directory.resolve("link-" + id);
             Path data = ProcessCluster.data(directory, id);
-            List<String> prefix = at(site, "env", "LD_PRELOAD=" + library, "SLOWDISK_DIR=" + data, "SLOWDISK_CONTROL=" + disk);
+            List<String> prefix =
+                    at(site, "env", "LD_PRELOAD=" + library, "SLOWDISK_DIR=" + data, "SLOWDISK_CONTROL=" + disk);
             machines.add(new Machine(
                     new Site(site.host(), site.port(), site.metricsPort(), prefix),
                     control(disk),
@@ -69,17 +74,21 @@ public final class SlowMachines implements AutoCloseable {
     /** Skips the test unless this machine can run the programs. */
     public static void assumeWorks() {
         assumeTrue(
-                System.getProperty("os.name").equals("Linux") && Command.of("gcc", "--version").works(),
+                System.getProperty("os.name").equals("Linux")
+                        && Command.of("gcc", "--version").works(),
                 "slow disks and links need Linux and gcc");
     }
 
     private static List<String> at(Site site, Object... words) {
-        return Stream.concat(site.prefix().stream(), Stream.of(words).map(Object::toString)).toList();
+        return Stream.concat(site.prefix().stream(), Stream.of(words).map(Object::toString))
+                .toList();
     }
 
     private static LongBuffer control(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, CREATE_NEW, READ, WRITE)) {
-            return channel.map(FileChannel.MapMode.READ_WRITE, 0, CONTROL_BYTES).order(ByteOrder.nativeOrder()).asLongBuffer();
+            return channel.map(FileChannel.MapMode.READ_WRITE, 0, CONTROL_BYTES)
+                    .order(ByteOrder.nativeOrder())
+                    .asLongBuffer();
         }
     }
 
@@ -119,7 +128,9 @@ public final class SlowMachines implements AutoCloseable {
     }
 
     private long sumOfDisks(int counter) {
-        return machines.stream().mapToLong(machine -> machine.disk().get(counter)).sum();
+        return machines.stream()
+                .mapToLong(machine -> machine.disk().get(counter))
+                .sum();
     }
 
     @Override

@@ -97,14 +97,16 @@ final class BusyDisksTest {
     private static final class BulkProducer implements AutoCloseable {
         private static final int PERIOD_MS = 20;
 
-        private final byte[] value = new byte[(int) (BUSY_SHARE * DISK_BYTES_PER_SECOND * BROKERS / REPLICAS * PERIOD_MS / 1000)];
+        private final byte[] value =
+                new byte[(int) (BUSY_SHARE * DISK_BYTES_PER_SECOND * BROKERS / REPLICAS * PERIOD_MS / 1000)];
         private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         private final List<Future<?>> sends = new CopyOnWriteArrayList<>();
         private final KafkaProducer<byte[], byte[]> producer;
         private final Future<?> sending;
 
         BulkProducer(String bootstrap) {
-            producer = new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), new ByteArraySerializer(), new ByteArraySerializer());
+            producer = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", bootstrap), new ByteArraySerializer(), new ByteArraySerializer());
             sending = timer.scheduleAtFixedRate(this::send, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
         }
 

@@ -51,7 +51,7 @@ public final class DirectorySync {
             return;
         }
         try {
-            turn.done.join();
+            files.join(turn.done);
         } catch (CompletionException e) {
             if (e.getCause() instanceof ShortageException shortage) {
                 throw shortage;
@@ -61,7 +61,7 @@ public final class DirectorySync {
     }
 
     private void carryOut(Turn turn) throws IOException {
-        turn.before.handle((nothing, failure) -> null).join();
+        files.join(turn.before.handle((nothing, failure) -> null));
         // From here on others join the next one: what they changed may come too late for this one.
         next.set(new Turn(turn.done));
         try {

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -79,6 +80,11 @@ public interface FileSystem {
     /** Returns a reentrant lock that a thread may hold during a sync. The simulator must know when another thread waits for it. */
     default Lock newLock() {
         return new ReentrantLock();
+    }
+
+    /** Like {@link CompletableFuture#join}, for a sync that another thread runs. The simulator must know of this wait too. */
+    default void join(CompletableFuture<?> sync) {
+        sync.join();
     }
 
     /** Size in bytes of the disk that holds the path, whatever is on it. */

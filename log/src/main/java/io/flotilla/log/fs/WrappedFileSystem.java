@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 
 /** A disk that passes everything on to another one: subclasses say what they do differently. */
@@ -78,6 +79,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     @Override
     public Lock newLock() {
         return files.newLock();
+    }
+
+    @Override
+    public void join(CompletableFuture<?> sync) {
+        files.join(sync);
     }
 
     @Override

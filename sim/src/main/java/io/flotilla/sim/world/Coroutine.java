@@ -45,7 +45,7 @@ final class Coroutine {
         }
         try {
             if (!simulationsTurn.tryAcquire(DEADLOCK_SECONDS, TimeUnit.SECONDS)) {
-                throw new SimulationFailure("a task blocks on something other than FileSystem.newLock", null);
+                throw new SimulationFailure("a task blocks on another task without FileSystem.newLock or join", null);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

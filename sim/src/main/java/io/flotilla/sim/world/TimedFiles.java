@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
@@ -42,6 +43,16 @@ final class TimedFiles extends WrappedFileSystem {
     @Override
     public Lock newLock() {
         return new SuspendingLock();
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The join reports a failure.
+    public void join(CompletableFuture<?> sync) {
+        if (!sync.isDone()) {
+            process.suspend(resume ->
+                    sync.whenComplete((result, failure) -> process.world().after(0, resume)));
+        }
+        sync.join();
     }
 
     private void awaitSync(long bytes) {

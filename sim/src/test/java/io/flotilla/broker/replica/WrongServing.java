@@ -21,6 +21,13 @@ public final class WrongServing {
         };
     }
 
+    public static final ServingRules UNBOUNDED_FOLLOWER = new ServingRules() {
+        @Override
+        public long followerBytes(long plannedBytes) {
+            return Long.MAX_VALUE;
+        }
+    };
+
     public static final ServingRules RESIGNATION_NOT_ANNOUNCED = new ServingRules() {
         @Override
         boolean announces(boolean leads) {

@@ -20,7 +20,16 @@ public final class ClusterTestLoad implements Load {
 
     /** Writes slowly, to tiered topics. */
     public ClusterTestLoad(Login app, Path directory) throws IOException {
-        this(app.bootstrap(), directory, List.of("--command-config=" + app.file(), "--prefix=app-test-", "--rate=20", "--partitions=2", "--config=remote.storage.enable=true", "--config=local.retention.bytes=256KiB"));
+        this(
+                app.bootstrap(),
+                directory,
+                List.of(
+                        "--command-config=" + app.file(),
+                        "--prefix=app-test-",
+                        "--rate=20",
+                        "--partitions=2",
+                        "--config=remote.storage.enable=true",
+                        "--config=local.retention.bytes=256KiB"));
     }
 
     public ClusterTestLoad(String bootstrap, Path directory, List<String> options) throws IOException {
