@@ -1,14 +1,22 @@
 package io.flotilla.broker.http;
 
+import io.flotilla.broker.http.server.HttpServer;
+import io.flotilla.broker.http.server.Request;
+import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.http.server.ServerOptions;
 import io.flotilla.broker.metrics.Health;
 import io.flotilla.broker.metrics.Metrics;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,25 +29,46 @@ import org.slf4j.LoggerFactory;
  */
 public final class MetricsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
+    private static final Logger PAGE_LOG = LoggerFactory.getLogger("io.flotilla.broker.http.HttpConnection");
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
     private static final long REFRESH_WAIT_MS = 50;
 
-    private final NettyHttpServer server;
+    private static final int MAX_CONNECTIONS = 128;
+    private static final int MAX_BODY_BYTES = 8 << 10;
+    private static final int MAX_PIPELINED_REQUESTS = 32;
+
+    /** Differs from the usual scrape intervals, so that a scrape does not race with the close of its connection. */
+    private static final long TIMEOUT_MS = 20_000;
+
+    /** One worker renders one page at a time. A page grows with the cluster, so its size never closes another scraper's connection. */
+    private static final ServerOptions OPTIONS = new ServerOptions(
+            "metrics",
+            MAX_CONNECTIONS,
+            MAX_BODY_BYTES,
+            MAX_CONNECTIONS,
+            MAX_PIPELINED_REQUESTS,
+            Long.MAX_VALUE,
+            1,
+            TIMEOUT_MS,
+            Response::text);
+
+    private final Map<String, Callable<Response>> pages = new TreeMap<>();
+    private final HttpServer server;
 
     /**
-     * Starts serving, on a thread of its own.
+     * Starts serving, on threads of its own.
      *
      * @param address port 0 takes any free port, see {@link #address}
      * @throws IOException when the address cannot be bound; the message names it
      */
     public MetricsServer(InetSocketAddress address, Metrics metrics, Health health) throws IOException {
-        Map<String, Page.Source> pages = new TreeMap<>();
         pages.put("/metrics", () -> metricsPage(metrics));
-        pages.put("/health/live", () -> Page.text(OK, "alive\n"));
+        pages.put("/health/live", () -> Response.text(OK, "alive\n"));
         pages.put("/health/ready", () -> readyPage(health));
         try {
-            server = new NettyHttpServer(address, pages, HttpLimits.DEFAULT);
+            server = new HttpServer(
+                    address, null, OPTIONS, request -> CompletableFuture.completedFuture(respond(request)));
         } catch (IOException e) {
             throw new IOException(
                     "cannot serve metrics on " + address + ": " + e.getMessage()
@@ -59,11 +88,33 @@ public final class MetricsServer implements AutoCloseable {
         server.close();
     }
 
-    private static Page metricsPage(Metrics metrics) throws IOException {
+    private Response respond(Request request) {
+        String path;
+        try {
+            path = new URI(request.target()).getPath();
+        } catch (URISyntaxException e) {
+            return Response.text(400, "malformed or oversized request\n");
+        }
+        Callable<Response> page = pages.get(path);
+        if (page == null) {
+            return Response.text(404, "no such page; there are " + String.join(", ", pages.keySet()) + "\n");
+        }
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return Response.text(405, "only GET and HEAD are allowed\n");
+        }
+        try {
+            return page.call();
+        } catch (Exception e) {
+            PAGE_LOG.error("Failed to render {}", path, e);
+            return Response.text(500, "failed to render the page; see the broker's log\n");
+        }
+    }
+
+    private static Response metricsPage(Metrics metrics) throws IOException {
         refresh(metrics);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         metrics.write(out);
-        return new Page(OK, PrometheusTextFormatWriter.CONTENT_TYPE, out.toByteArray());
+        return Response.of(OK, PrometheusTextFormatWriter.CONTENT_TYPE, out.toByteArray());
     }
 
     private static void refresh(Metrics metrics) {
@@ -76,10 +127,10 @@ public final class MetricsServer implements AutoCloseable {
         }
     }
 
-    private static Page readyPage(Health health) {
+    private static Response readyPage(Health health) {
         List<String> problems = health.problems();
         return problems.isEmpty()
-                ? Page.text(OK, "ready\n")
-                : Page.text(UNAVAILABLE, String.join("\n", problems) + "\n");
+                ? Response.text(OK, "ready\n")
+                : Response.text(UNAVAILABLE, String.join("\n", problems) + "\n");
     }
 }

@@ -1,4 +1,4 @@
-/** Serves metrics and health over HTTP, on a thread that nothing else in the broker depends on. */
+/** Serves metrics and health over HTTP, on threads that nothing else in the broker depends on. */
 @NullMarked
 package io.flotilla.broker.http;
 

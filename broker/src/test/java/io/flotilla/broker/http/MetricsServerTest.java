@@ -1,5 +1,6 @@
 package io.flotilla.broker.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.flotilla.broker.metrics.Metrics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -96,6 +98,17 @@ class MetricsServerTest {
         HttpResponse<String> head = request("HEAD", "/health/live");
         assertThat(head.statusCode()).isEqualTo(200);
         assertThat(head.body()).isEmpty();
+    }
+
+    @Test
+    void pipelinedRequestsAreAnsweredAndABadEscapeIsRefused() throws IOException {
+        try (Socket socket =
+                new Socket(server.address().getAddress(), server.address().getPort())) {
+            socket.getOutputStream()
+                    .write("GET /health/live HTTP/1.1\r\n\r\nGET /%zz HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+            assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+                    .containsSubsequence("HTTP/1.1 200", "HTTP/1.1 400");
+        }
     }
 
     @Test

@@ -8,9 +8,6 @@ import java.util.Map;
 /** Bounds the open connections, and the memory of their unfinished requests and unread responses. Lives on the server's I/O thread. */
 @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a connection to close
 final class Connections {
-    private static final long MIN_BUDGET_BYTES = 16 << 20;
-    private static final long BODIES_IN_BUDGET = 16;
-
     private final int maxConnections;
     private final long budgetBytes;
 
@@ -22,7 +19,7 @@ final class Connections {
 
     Connections(ServerOptions options) {
         this.maxConnections = options.maxConnections();
-        this.budgetBytes = Math.max(MIN_BUDGET_BYTES, BODIES_IN_BUDGET * options.maxBodyBytes());
+        this.budgetBytes = options.maxBufferedBytes();
     }
 
     /** At the limit, closes the quietest connection: refusing the new one would let stalled clients lock everyone out. */

@@ -13,27 +13,33 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests of one connection, one at a time. Browsers do not pipeline; a client that does is closed. Lives on the I/O thread. */
+/**
+ * Answers the requests of one connection in order, each after the previous response has left, so a client that does not read holds one
+ * response. Lives on the I/O thread.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for a connection to close
 final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(Exchanges.class);
 
-    /** How long a client may take to read a response and send its next request, and a worker to answer it. */
-    private static final long TIMEOUT_SECONDS = 60;
+    /** A request may name its whole URL (RFC 9112, section 3.2.2). */
+    private static final Pattern SCHEME_AND_HOST = Pattern.compile("(?i)^https?://[^/?#]*");
 
     private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
             + " img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
@@ -44,7 +50,9 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Function<Request, CompletableFuture<Response>> handler;
     private final ServerOptions options;
     private @Nullable Future<?> timeout;
-    private boolean answering;
+
+    /** Each task answers one request. The first has started. */
+    private final Queue<Runnable> unanswered = new ArrayDeque<>();
 
     Exchanges(
             SocketChannel channel,
@@ -83,19 +91,26 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest message) {
-        if (answering) {
+        if (unanswered.size() == options.maxPipelinedRequests()) {
             channel.close();
             return;
         }
-        answering = true;
+        String target = SCHEME_AND_HOST.matcher(message.uri()).replaceFirst("");
+        if (message.decoderResult().isSuccess() && target.startsWith("/")) {
+            Request request = request(message, target);
+            boolean keepAlive = HttpUtil.isKeepAlive(message);
+            unanswered.add(() -> submit(request, keepAlive));
+        } else {
+            unanswered.add(() -> send(options.refusal(400, "The request is malformed or too large."), false));
+        }
+        if (unanswered.size() == 1) {
+            unanswered.element().run();
+        }
+    }
+
+    private void submit(Request request, boolean keepAlive) {
         connections.update(channel, 0);
         restartTimeout();
-        if (!message.decoderResult().isSuccess() || !message.uri().startsWith("/")) {
-            send(options.refusal(400, "The request is malformed or too large."), false);
-            return;
-        }
-        Request request = request(message);
-        boolean keepAlive = HttpUtil.isKeepAlive(message);
         try {
             workers.execute(() -> answer(request, keepAlive));
         } catch (RejectedExecutionException e) {
@@ -103,7 +118,7 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    private Request request(FullHttpRequest message) {
+    private Request request(FullHttpRequest message, String target) {
         Map<String, String> headers = new HashMap<>();
         message.headers()
                 .forEach(header -> headers.merge(
@@ -113,7 +128,7 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
                 channel.remoteAddress().getAddress().getHostAddress());
         return new Request(
                 message.method().name(),
-                message.uri(),
+                target,
                 headers,
                 message.content().toString(HttpUtil.getCharset(message, StandardCharsets.UTF_8)),
                 address,
@@ -171,10 +186,12 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
         connections.update(channel, response.body().length);
         restartTimeout();
         channel.writeAndFlush(message(response, keepAlive)).addListener(written -> {
-            answering = false;
+            unanswered.remove();
             connections.update(channel, 0);
-            if (!keepAlive) {
+            if (!keepAlive || !written.isSuccess()) {
                 channel.close();
+            } else if (!unanswered.isEmpty()) {
+                unanswered.element().run();
             }
         });
     }
@@ -184,7 +201,7 @@ final class Exchanges extends SimpleChannelInboundHandler<FullHttpRequest> {
             timeout.cancel(false);
         }
         if (channel.isActive()) {
-            timeout = channel.eventLoop().schedule(() -> channel.close(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            timeout = channel.eventLoop().schedule(() -> channel.close(), options.timeoutMs(), TimeUnit.MILLISECONDS);
         }
     }
 }

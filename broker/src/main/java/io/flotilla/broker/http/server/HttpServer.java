@@ -34,7 +34,6 @@ public final class HttpServer implements AutoCloseable {
 
     private static final int MAX_LINE_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 32 << 10;
-    private static final int WORKERS = 4;
     private static final long WORKER_IDLE_SECONDS = 30;
     private static final long SHUTDOWN_SECONDS = 5;
 
@@ -67,8 +66,8 @@ public final class HttpServer implements AutoCloseable {
         this.thread = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
         this.workers = new ThreadPoolExecutor(
-                WORKERS,
-                WORKERS,
+                options.workers(),
+                options.workers(),
                 WORKER_IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(options.maxWaitingRequests()),
@@ -96,8 +95,12 @@ public final class HttpServer implements AutoCloseable {
         this.listener = bound.channel();
     }
 
+    public InetSocketAddress address() {
+        return (InetSocketAddress) listener.localAddress();
+    }
+
     public int port() {
-        return ((InetSocketAddress) listener.localAddress()).getPort();
+        return address().getPort();
     }
 
     /** Closes the port and all connections. */

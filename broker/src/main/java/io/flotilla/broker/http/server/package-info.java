@@ -1,4 +1,4 @@
-/** The HTTP server of the console and the schema registry, on Netty, with its limits. It knows nothing of pages, sessions or the cluster. */
+/** The HTTP server of the metrics, the console and the schema registry, on Netty, with its limits. It knows nothing of pages, sessions or the cluster. */
 @NullMarked
 package io.flotilla.broker.http.server;
 
