@@ -88,6 +88,7 @@ final class WarmUpCommand implements Callable<Integer> {
                         "produce " + TOPIC,
                         "consume " + TOPIC + " --group " + TOPIC + " --from-beginning --max-messages " + RECORDS,
                         "topic describe " + TOPIC,
+                        "topic list --json",
                         "group list")
                 .map(command -> command + " --bootstrap-server " + address)
                 .toList();

@@ -1,7 +1,19 @@
 package io.flotilla.cli.output;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.core.util.Separators.Spacing;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -10,10 +22,6 @@ import java.util.Map;
 public final class Json {
     /** The description of every {@code --json} option. */
     public static final String HELP = "Print JSON, for programs.";
-
-    private static final String INDENT = "  ";
-
-    private final StringBuilder out = new StringBuilder();
 
     private Json() {}
 
@@ -36,79 +44,84 @@ public final class Json {
 
     /** The value as text, indented, members in the map's order. */
     public static String of(Object value) {
-        Json json = new Json();
-        json.write(value, "\n");
-        return json.out.toString();
+        return Printer.INDENTED.print(value);
     }
 
     /** The value as text on one line. */
     public static String line(Object value) {
-        Json json = new Json();
-        json.write(value, "");
-        return json.out.toString();
+        return Printer.ONE_LINE.print(value);
     }
 
-    private void write(Object value, String newLine) {
-        if (value instanceof Map<?, ?> map) {
-            Iterator<? extends Map.Entry<?, ?>> entries = map.entrySet().iterator();
-            nested('{', '}', entries.hasNext(), newLine, inner -> {
-                Map.Entry<?, ?> entry = entries.next();
-                string(String.valueOf(entry.getKey()));
-                out.append(": ");
-                write(entry.getValue(), inner);
-                return entries.hasNext();
-            });
-        } else if (value instanceof Collection<?> collection) {
-            Iterator<?> items = collection.iterator();
-            nested('[', ']', items.hasNext(), newLine, inner -> {
-                write(items.next(), inner);
-                return items.hasNext();
-            });
-        } else if (value instanceof Raw raw) {
-            out.append(raw.json());
-        } else if (value == null || value instanceof Number || value instanceof Boolean) {
-            out.append(value);
-        } else {
-            string(value.toString());
+    /** A class of its own, so that a command that prints no JSON does not load Jackson. */
+    private enum Printer {
+        INDENTED(new DefaultIndenter("  ", "\n"), Spacing.NONE),
+        ONE_LINE(DefaultPrettyPrinter.NopIndenter.instance, Spacing.AFTER);
+
+        private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+                .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+                .characterEscapes(new ControlEscapes())
+                .build();
+
+        private final DefaultPrettyPrinter layout;
+
+        Printer(DefaultPrettyPrinter.Indenter indenter, Spacing comma) {
+            Separators separators = new Separators("", ':', Spacing.AFTER, ',', comma, "", ',', comma, "");
+            layout = new DefaultPrettyPrinter(separators)
+                    .withObjectIndenter(indenter)
+                    .withArrayIndenter(indenter);
         }
-    }
 
-    /** Writes one member and tells whether there are more. */
-    private interface Member {
-        boolean write(String newLine);
-    }
-
-    private void nested(char open, char close, boolean any, String newLine, Member member) {
-        out.append(open);
-        String inner = newLine.isEmpty() ? "" : newLine + INDENT;
-        boolean more = any;
-        while (more) {
-            out.append(inner);
-            more = member.write(inner);
-            if (more) {
-                out.append(newLine.isEmpty() ? ", " : ",");
+        String print(Object value) {
+            StringWriter text = new StringWriter();
+            try (JsonGenerator out = FACTORY.createGenerator(text)) {
+                write(out.setPrettyPrinter(layout.createInstance()), value);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
+            return text.toString();
         }
-        out.append(any ? newLine : "").append(close);
-    }
 
-    private void string(String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"', '\\' -> out.append('\\').append(c);
-                case '\n' -> out.append("\\n");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (c < ' ') {
-                        out.append("\\u%04x".formatted((int) c));
-                    } else {
-                        out.append(c);
-                    }
+        private static void write(JsonGenerator out, Object value) throws IOException {
+            if (value instanceof Map<?, ?> map) {
+                out.writeStartObject();
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    out.writeFieldName(String.valueOf(entry.getKey()));
+                    write(out, entry.getValue());
                 }
+                out.writeEndObject();
+            } else if (value instanceof Collection<?> items) {
+                out.writeStartArray();
+                for (Object item : items) {
+                    write(out, item);
+                }
+                out.writeEndArray();
+            } else if (value instanceof Raw raw) {
+                out.writeRawValue(raw.json());
+            } else if (value == null || value instanceof Number || value instanceof Boolean) {
+                out.writeRawValue(String.valueOf(value));
+            } else {
+                out.writeString(value.toString());
             }
         }
-        out.append('"');
+    }
+
+    /** Of the control characters, only line feed and tab have short escapes. Scripts may compare the text. */
+    private static final class ControlEscapes extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+        private final int[] codes = standardAsciiEscapesForJSON();
+
+        ControlEscapes() {
+            codes['\b'] = codes['\f'] = codes['\r'] = ESCAPE_STANDARD;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return codes;
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int character) {
+            return null;
+        }
     }
 }
