@@ -1,11 +1,12 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.AclRecords;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.AclFilter;
 import io.flotilla.broker.security.acl.ResourceType;

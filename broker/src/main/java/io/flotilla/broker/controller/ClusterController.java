@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
 import io.flotilla.broker.metadata.InternalTopic;

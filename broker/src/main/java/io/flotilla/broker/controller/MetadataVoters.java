@@ -1,11 +1,12 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Disks;
-import io.flotilla.broker.metadata.Identifiers;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.model.Identifiers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;

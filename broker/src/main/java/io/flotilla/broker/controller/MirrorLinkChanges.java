@@ -1,15 +1,16 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.MetadataState;
-import io.flotilla.broker.metadata.MirrorLink;
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.MirrorTopic;
-import io.flotilla.broker.metadata.Mirrors;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.rules.MirroredAcls;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ErrorCode;

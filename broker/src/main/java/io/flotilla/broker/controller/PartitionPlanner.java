@@ -4,6 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.leaders.Liveness;

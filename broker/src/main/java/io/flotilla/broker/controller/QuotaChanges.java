@@ -1,5 +1,7 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.controller.rules.Duplicates;
+import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.MetadataState;

@@ -2,11 +2,12 @@ package io.flotilla.broker.controller;
 
 import static io.flotilla.broker.config.read.UserPasswords.MAX_NAME_LENGTH;
 
+import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;

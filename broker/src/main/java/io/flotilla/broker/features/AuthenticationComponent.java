@@ -9,7 +9,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.security.authn.Authenticators;
 import io.flotilla.broker.security.authn.LoginEvents;

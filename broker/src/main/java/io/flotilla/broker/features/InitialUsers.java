@@ -8,7 +8,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Upsertion;

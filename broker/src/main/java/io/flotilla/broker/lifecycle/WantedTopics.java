@@ -2,8 +2,8 @@ package io.flotilla.broker.lifecycle;
 
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.metadata.Assignment;
-import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
 import java.util.Map;
 import java.util.Objects;

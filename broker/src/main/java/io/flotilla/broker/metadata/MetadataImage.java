@@ -1,5 +1,7 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.broker.metadata.mirror.Mirrors;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.ClusterRestoreRecord;

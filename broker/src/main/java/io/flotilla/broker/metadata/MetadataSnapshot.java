@@ -1,6 +1,7 @@
 package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.coordinator.MachineRecord;
+import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterDeletedTopicRecord;

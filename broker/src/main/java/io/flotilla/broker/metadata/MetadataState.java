@@ -1,5 +1,10 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.broker.metadata.mirror.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.Mirrors;
+import io.flotilla.broker.metadata.security.AclRecords;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Acls;
@@ -283,7 +288,7 @@ public final class MetadataState {
         replicaCounts.remove(topic.replicas());
         balance = balance.withoutTopic(topic.id());
         restores = restores.minus(topic.id());
-        mirrors = mirrors.withoutTopic(topic);
+        mirrors = mirrors.withoutTopic(topic.id(), topic.name());
         rememberDeletion(topic.id(), at);
     }
 

@@ -1,7 +1,7 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.mirror.MirrorCodec;

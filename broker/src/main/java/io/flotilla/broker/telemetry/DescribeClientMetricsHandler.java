@@ -2,7 +2,7 @@ package io.flotilla.broker.telemetry;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.FairWorkers;
-import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;

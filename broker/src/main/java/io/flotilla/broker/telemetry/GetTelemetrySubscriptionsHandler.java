@@ -1,7 +1,7 @@
 package io.flotilla.broker.telemetry;
 
 import io.flotilla.broker.env.RandomSource;
-import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;

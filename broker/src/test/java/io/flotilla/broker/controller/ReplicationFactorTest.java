@@ -75,7 +75,7 @@ class ReplicationFactorTest {
     @Test
     void twoReplicasAreAcceptedWithAWarning() {
         Controllers cluster = Controllers.withBrokers(5);
-        try (LoggedLines log = new LoggedLines(EvenFactorPolicy.class)) {
+        try (LoggedLines log = new LoggedLines("io.flotilla.broker.controller.EvenFactorPolicy")) {
             assertThat(create(cluster, "placed", 2).replicationFactor()).isEqualTo((short) 2);
             create(cluster, "listed", -1, 0, 1);
             create(cluster, "t", 3);

@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.controller.rules.ConfigRules;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

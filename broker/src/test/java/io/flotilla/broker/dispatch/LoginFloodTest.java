@@ -8,7 +8,7 @@ import io.flotilla.broker.controller.ScramChangesTest;
 import io.flotilla.broker.coordinator.OneLoop;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.SystemRandom;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.TestConnection;
 import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.broker.security.authn.Authenticators;

@@ -8,7 +8,7 @@ import static io.flotilla.broker.telemetry.Otlp.upDown;
 import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.telemetry.TelemetryFixture.Client;
 import java.util.List;
 import java.util.Map;

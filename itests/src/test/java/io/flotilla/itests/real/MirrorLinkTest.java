@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.controller.MirrorAction;
-import io.flotilla.broker.metadata.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.net.tls.KeySource;
 import io.flotilla.broker.net.tls.KeyStores;
 import io.flotilla.broker.net.tls.StorePassword;

@@ -2,10 +2,10 @@ package io.flotilla.sim.mirror;
 
 import io.flotilla.broker.controller.MirrorAction;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.MirrorLink;
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.world.SimClient;

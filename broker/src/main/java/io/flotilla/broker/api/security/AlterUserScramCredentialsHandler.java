@@ -3,7 +3,7 @@ package io.flotilla.broker.api.security;
 import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.env.RandomSource;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.security;
 
 import io.flotilla.broker.metadata.MetadataCache;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;

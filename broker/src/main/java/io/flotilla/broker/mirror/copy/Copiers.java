@@ -3,7 +3,7 @@ package io.flotilla.broker.mirror.copy;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.metadata.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.mirror.PartitionReports;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.mirror.copy;
 
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.ReplicaMirror;
 import io.flotilla.broker.replica.ServingRules;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.log.mirror.MirrorMark;

@@ -2,8 +2,8 @@ package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metrics.Family;
 import io.flotilla.broker.metrics.Samples;
 import io.flotilla.broker.metrics.SeriesSource;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;

@@ -5,7 +5,7 @@ import io.flotilla.broker.controller.MirrorAction;
 import io.flotilla.broker.controller.MirrorLinkChanges;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.Mirrors;
+import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsResponse;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
 import java.util.Objects;

@@ -2,9 +2,9 @@ package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.MirrorLink;
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.Mirrors;
+import io.flotilla.broker.metadata.mirror.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.LinkReports.Report;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.Mirrors;
+import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.LinkReports;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

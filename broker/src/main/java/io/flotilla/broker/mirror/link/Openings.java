@@ -1,8 +1,8 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.MirrorLink;
-import io.flotilla.broker.metadata.MirrorStage;
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -2,8 +2,8 @@ package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.controller.MirrorUpdates.SourceTopic;
 import io.flotilla.broker.metadata.ConfigResource;
-import io.flotilla.broker.metadata.MirrorTopic;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.rules.MirroredAcls;
 import io.flotilla.broker.mirror.rules.MirroredSettings;
 import io.flotilla.broker.mirror.rules.MirroredTopics;

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.Mirrors;
+import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.handshake.BrokerVersions;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.mirror.verify;
 
-import io.flotilla.broker.metadata.MirrorTopic;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.source.Fetched;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.mirror.source.SourceConnection;

@@ -6,7 +6,7 @@ import io.flotilla.broker.config.read.JaasEntry;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.env.Scheduler;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.config.read.Secret;
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.security.authn.SaslMessages.Plain;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.wire.sasl.ScramMechanism;

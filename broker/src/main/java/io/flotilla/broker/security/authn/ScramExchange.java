@@ -2,7 +2,7 @@ package io.flotilla.broker.security.authn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.broker.metadata.ScramUsers;
+import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.security.authn.SaslMessages.ScramFinal;
 import io.flotilla.broker.security.authn.SaslMessages.ScramFirst;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;

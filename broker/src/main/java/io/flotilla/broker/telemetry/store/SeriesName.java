@@ -1,6 +1,6 @@
 package io.flotilla.broker.telemetry.store;
 
-import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.telemetry.otlp.Point;
 import io.flotilla.broker.telemetry.subscription.ClientIdentity;
 import java.util.Comparator;

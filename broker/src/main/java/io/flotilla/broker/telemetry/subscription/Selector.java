@@ -1,6 +1,6 @@
 package io.flotilla.broker.telemetry.subscription;
 
-import io.flotilla.broker.metadata.Identifiers;
+import io.flotilla.broker.model.Identifiers;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;

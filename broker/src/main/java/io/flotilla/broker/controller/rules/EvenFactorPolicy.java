@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.ReplicationProperties;
@@ -13,14 +13,14 @@ import org.slf4j.LoggerFactory;
  * survives no more failures than one fewer.
  */
 @NullMarked
-enum EvenFactorPolicy {
+public enum EvenFactorPolicy {
     ACCEPT,
     ROUND_UP,
     REFUSE;
 
-    private static final Logger LOG = LoggerFactory.getLogger(EvenFactorPolicy.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.controller.EvenFactorPolicy");
 
-    static EvenFactorPolicy of(BrokerConfig config) {
+    public static EvenFactorPolicy of(BrokerConfig config) {
         String value = config.get(ReplicationProperties.EVEN_FACTOR_POLICY);
         return valueOf(value.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
@@ -32,7 +32,7 @@ enum EvenFactorPolicy {
      * @param brokers how many are registered
      * @throws Refusal if the policy allows no factor
      */
-    int factor(int requested, boolean internal, int brokers) {
+    public int factor(int requested, boolean internal, int brokers) {
         if (!isEven(requested) || requested > brokers) {
             return requested;
         }
@@ -59,7 +59,7 @@ enum EvenFactorPolicy {
      *
      * @throws Refusal if the policy does not allow it
      */
-    void check(int factor, boolean internal) {
+    public void check(int factor, boolean internal) {
         if (this == REFUSE && isEven(factor) && !internal) {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -76,7 +76,7 @@ enum EvenFactorPolicy {
     }
 
     /** Logs that a topic or partition with this many replicas survives no failure, if it has two. */
-    static void warnOfTwo(String name, int factor) {
+    public static void warnOfTwo(String name, int factor) {
         if (factor == 2) {
             LOG.warn(
                     "{} has 2 replicas and is unavailable while either broker is down, because a partition needs a majority of its"

@@ -1,4 +1,4 @@
-package io.flotilla.broker.metadata;
+package io.flotilla.broker.metadata.security;
 
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.wire.message.ClusterAclRecord;
@@ -33,7 +33,7 @@ public final class AclRecords {
                 mirrorLink);
     }
 
-    static Acl aclOf(ClusterAclRecord record) {
+    public static Acl aclOf(ClusterAclRecord record) {
         return Acl.of(
                 record.resourceType(),
                 record.resourceName(),

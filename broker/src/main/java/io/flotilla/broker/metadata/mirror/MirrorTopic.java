@@ -1,4 +1,4 @@
-package io.flotilla.broker.metadata;
+package io.flotilla.broker.metadata.mirror;
 
 import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import java.util.List;
@@ -29,7 +29,7 @@ public record MirrorTopic(
         adoptedAt = List.copyOf(adoptedAt);
     }
 
-    static MirrorTopic of(ClusterMirrorTopicRecord record) {
+    public static MirrorTopic of(ClusterMirrorTopicRecord record) {
         return new MirrorTopic(
                 record.topicId(),
                 record.link(),

@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashMap;

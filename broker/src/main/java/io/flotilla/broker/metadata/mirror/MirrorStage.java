@@ -1,4 +1,4 @@
-package io.flotilla.broker.metadata;
+package io.flotilla.broker.metadata.mirror;
 
 import org.jspecify.annotations.NullMarked;
 

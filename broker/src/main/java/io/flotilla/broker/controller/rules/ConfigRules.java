@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.properties.GroupKey;
@@ -14,7 +14,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import java.util.SortedMap;
 
 /** Which dynamic configuration is accepted. Checked before it is stored, so that whoever reads it need not. Made for one request. */
-final class ConfigRules {
+public final class ConfigRules {
     private final UnknownSettings unknown = new UnknownSettings();
 
     /**
@@ -22,7 +22,7 @@ final class ConfigRules {
      *
      * @throws Refusal when any of it is unknown, malformed, or contradicts the rest
      */
-    void checkTopic(SortedMap<String, String> configs, ConfigLayers layers) {
+    public void checkTopic(SortedMap<String, String> configs, ConfigLayers layers) {
         configs.forEach((name, value) -> parse(topicProperty(name).property(), value, ErrorCode.INVALID_CONFIG));
         long least = TopicProperties.MIN_COMPACTION_LAG_MS.value(configs, layers);
         long most = TopicProperties.MAX_COMPACTION_LAG_MS.value(configs, layers);
@@ -39,7 +39,7 @@ final class ConfigRules {
     }
 
     /** Checks everything that is to be set on brokers; see {@link #checkTopic}. */
-    void checkBroker(SortedMap<String, String> before, SortedMap<String, String> configs) {
+    public void checkBroker(SortedMap<String, String> before, SortedMap<String, String> configs) {
         configs.forEach((name, value) -> {
             Property<?> property = brokerProperty(name);
             if (property.perListener() && value != null && value.equals(before.get(name))) {
@@ -57,7 +57,7 @@ final class ConfigRules {
     }
 
     /** Checks everything that is to be set on one group; see {@link #checkTopic}. */
-    void checkGroup(SortedMap<String, String> configs, ConfigLayers layers) {
+    public void checkGroup(SortedMap<String, String> configs, ConfigLayers layers) {
         configs.forEach((name, value) -> groupKey(name).problem(value, layers).ifPresent(problem -> {
             throw new Refusal(ErrorCode.INVALID_CONFIG, problem);
         }));
@@ -79,7 +79,7 @@ final class ConfigRules {
     }
 
     /** Returns the property of this name that a type of resource has. */
-    Property<?> property(byte resourceType, String name) {
+    public Property<?> property(byte resourceType, String name) {
         return switch (resourceType) {
             case ConfigResource.TOPIC -> topicProperty(name).property();
             case ConfigResource.GROUP -> groupKey(name).property();
@@ -99,7 +99,7 @@ final class ConfigRules {
         return key;
     }
 
-    TopicProperty<?> topicProperty(String name) {
+    public TopicProperty<?> topicProperty(String name) {
         TopicProperty<?> property = TopicProperties.find(name);
         if (property == null) {
             throw unknown.refusal(

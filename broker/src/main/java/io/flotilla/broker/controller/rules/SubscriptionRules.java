@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.MetadataState;
@@ -10,9 +10,9 @@ import org.pcollections.TreePMap;
 
 /** Which subscriptions to client metrics are accepted. Each method may throw {@link Refusal}. Made for one request. */
 @NullMarked
-final class SubscriptionRules {
+public final class SubscriptionRules {
     /** Brokers match every new client against each of them. */
-    static final int MAX_SUBSCRIPTIONS = 256;
+    public static final int MAX_SUBSCRIPTIONS = 256;
 
     private static final int SINCE_FORMAT = 4;
 
@@ -20,12 +20,12 @@ final class SubscriptionRules {
     /** The subscriptions that this request has added so far, which the state lacks. */
     private int added;
 
-    SubscriptionRules(MetadataState state) {
+    public SubscriptionRules(MetadataState state) {
         this.state = state;
     }
 
     /** Returns the settings of a subscription that is about to change; empty if it is new. */
-    SortedMap<String, String> current(String name) {
+    public SortedMap<String, String> current(String name) {
         if (name.isEmpty()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "The name of a subscription must not be empty");
         }
@@ -39,7 +39,7 @@ final class SubscriptionRules {
     }
 
     /** Checks everything that is to be set on one subscription, and that the cluster can take it. */
-    void check(String name, SortedMap<String, String> settings) {
+    public void check(String name, SortedMap<String, String> settings) {
         try {
             new Subscription(settings);
         } catch (Subscription.InvalidException e) {

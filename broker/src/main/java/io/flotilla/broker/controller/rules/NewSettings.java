@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /** The values that one request sets or changes on one resource, after {@link ConfigRules} has accepted them. */
 @NullMarked
-final class NewSettings {
-    private static final Logger LOG = LoggerFactory.getLogger(NewSettings.class);
+public final class NewSettings {
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.controller.NewSettings");
 
     /** A broker of format version 1 fails to open a replica whose configuration has a smaller value. */
     private static final Map<String, Long> FORMAT_1_MINIMUMS = Map.of(
@@ -50,14 +50,14 @@ final class NewSettings {
     private final ConfigResource resource;
     private final SortedMap<String, String> values = new TreeMap<>();
 
-    NewSettings(ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+    public NewSettings(ConfigResource resource, Map<String, String> before, Map<String, String> after) {
         this.resource = resource;
         values.putAll(after);
         values.entrySet().removeAll(before.entrySet());
     }
 
     /** Throws {@link Refusal} if a broker that the cluster may still run could not read a value. */
-    void requireReadable(FeatureLevels features) {
+    public void requireReadable(FeatureLevels features) {
         for (String name : values.keySet()) {
             if (SINCE_FORMAT_4.contains(name) || name.endsWith(GroupKeys.ASSIGNOR_OFFLOAD)) {
                 Refusal.unlessFormat(name, 4, features);
@@ -78,7 +78,7 @@ final class NewSettings {
     }
 
     /** Logs a warning if a leader preference names racks without a broker. It is no error, since their brokers may join later. */
-    void warnOfUnknownRacks(Collection<BrokerInfo> brokers) {
+    public void warnOfUnknownRacks(Collection<BrokerInfo> brokers) {
         String name = resource.type() == ConfigResource.TOPIC
                 ? TopicProperties.LEADERS_PREFERENCE.name()
                 : BalanceProperties.LEADERS_PREFERENCE.name();
@@ -94,7 +94,7 @@ final class NewSettings {
     }
 
     /** Logs one warning that names the values without effect, if there are any. */
-    void warnOfIgnored(ConfigRules rules) {
+    public void warnOfIgnored(ConfigRules rules) {
         if (resource.type() == ConfigResource.GROUP || resource.type() == ConfigResource.CLIENT_METRICS) {
             return;
         }

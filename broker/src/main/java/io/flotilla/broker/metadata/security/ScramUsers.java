@@ -1,4 +1,4 @@
-package io.flotilla.broker.metadata;
+package io.flotilla.broker.metadata.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -56,23 +56,23 @@ public record ScramUsers(
         return credentials(name).getOrDefault(mechanism.type(), decoy);
     }
 
-    ScramUsers with(ClusterScramKeyRecord record) {
+    public ScramUsers with(ClusterScramKeyRecord record) {
         return new ScramUsers(record, byName);
     }
 
-    ScramUsers with(ClusterScramCredentialRecord record) {
+    public ScramUsers with(ClusterScramCredentialRecord record) {
         return new ScramUsers(
                 key, byName.plus(record.name(), credentials(record.name()).plus(record.mechanism(), record)));
     }
 
-    ScramUsers without(ClusterScramRemovalRecord record) {
+    public ScramUsers without(ClusterScramRemovalRecord record) {
         TreePMap<Byte, ClusterScramCredentialRecord> rest =
                 credentials(record.name()).minus(record.mechanism());
         return new ScramUsers(key, rest.isEmpty() ? byName.minus(record.name()) : byName.plus(record.name(), rest));
     }
 
     /** Returns the records that re-create this state. */
-    List<Message> toRecords() {
+    public List<Message> toRecords() {
         List<Message> records = new ArrayList<>();
         if (key != null) {
             records.add(key);

@@ -1,4 +1,4 @@
-package io.flotilla.broker.metadata;
+package io.flotilla.broker.model;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.metadata;
+package io.flotilla.broker.metadata.mirror;
 
 import io.flotilla.wire.message.ClusterMirrorLinkRecord;
 import java.util.List;
@@ -26,7 +26,7 @@ public record MirrorLink(
         TreePSet<String> retiredTopics) {
     public static final long UNLIMITED = -1;
 
-    static MirrorLink of(ClusterMirrorLinkRecord record) {
+    public static MirrorLink of(ClusterMirrorLinkRecord record) {
         return new MirrorLink(
                 record.name(),
                 record.sourceClusterId(),

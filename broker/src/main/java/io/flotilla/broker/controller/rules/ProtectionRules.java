@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.properties.LogProperties;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Which topics get and keep {@link DeletionProtection}. */
 @NullMarked
-final class ProtectionRules {
+public final class ProtectionRules {
     /** An older broker would delete the topic. */
     private static final int FORMAT_VERSION = 4;
 
@@ -22,7 +22,7 @@ final class ProtectionRules {
     private ProtectionRules() {}
 
     /** Throws {@link Refusal} if the settings of a topic or broker name protection before every broker enforces it. */
-    static void check(Map<String, String> configs, FeatureLevels features) {
+    public static void check(Map<String, String> configs, FeatureLevels features) {
         for (String name : List.of(DeletionProtection.NAME, LogProperties.DEFAULT_DELETION_PROTECTION.name())) {
             if (configs.containsKey(name)) {
                 Refusal.unlessFormat(name, FORMAT_VERSION, features);
@@ -31,7 +31,8 @@ final class ProtectionRules {
     }
 
     /** Adds the cluster's default to the settings of a new topic. */
-    static void addDefault(String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
+    public static void addDefault(
+            String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
         if (layers.value(LogProperties.DEFAULT_DELETION_PROTECTION)
                 && features.formatVersion() >= FORMAT_VERSION
                 && !TopicNames.isInternal(topic)
@@ -41,7 +42,7 @@ final class ProtectionRules {
     }
 
     /** Keeps the protection in settings that replace all of a topic's, since their author may not know of it. */
-    static void keep(Map<String, String> before, Map<String, String> replacement) {
+    public static void keep(Map<String, String> before, Map<String, String> replacement) {
         if (DeletionProtection.isOn(before)) {
             replacement.putIfAbsent(DeletionProtection.NAME, "true");
         }

@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.SchemaValidation;
 import io.flotilla.broker.config.properties.TopicProperties;
@@ -13,19 +13,19 @@ import org.jspecify.annotations.NullMarked;
 
 /** Which settings for schema validation a topic may have. Methods take settings that {@link ConfigRules} accepted, and throw {@link Refusal}. */
 @NullMarked
-final class ValidationRules {
+public final class ValidationRules {
     /** An older broker would store the records unchecked. */
     private static final int FORMAT_VERSION = 4;
 
     private final MetadataState state;
     private final ConfigLayers layers;
 
-    ValidationRules(MetadataState state, ConfigLayers layers) {
+    public ValidationRules(MetadataState state, ConfigLayers layers) {
         this.state = state;
         this.layers = layers;
     }
 
-    void check(Map<String, String> configs) {
+    public void check(Map<String, String> configs) {
         for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
             if (configs.containsKey(property.name())) {
                 Refusal.unlessFormat(property.name(), FORMAT_VERSION, state.features);
@@ -40,7 +40,7 @@ final class ValidationRules {
     }
 
     /** Checks only what changes to another value than its default, so that validation can always be turned off. */
-    void requireRegistry(Map<String, String> before, Map<String, String> after) {
+    public void requireRegistry(Map<String, String> before, Map<String, String> after) {
         for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
             Object value = property.value(after, layers);
             if (!value.equals(property.value(before, layers)) && !value.equals(property.value(Map.of(), layers))) {

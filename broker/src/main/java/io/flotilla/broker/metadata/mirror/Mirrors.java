@@ -1,4 +1,4 @@
-package io.flotilla.broker.metadata;
+package io.flotilla.broker.metadata.mirror;
 
 import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
@@ -37,31 +37,31 @@ public record Mirrors(TreePMap<String, MirrorLink> links, TreePMap<UUID, MirrorT
                 .toList();
     }
 
-    Mirrors with(MirrorLink link) {
+    public Mirrors with(MirrorLink link) {
         return new Mirrors(links.plus(link.name(), link), topics);
     }
 
-    Mirrors with(MirrorTopic topic) {
+    public Mirrors with(MirrorTopic topic) {
         return new Mirrors(links, topics.plus(topic.topicId(), topic));
     }
 
-    Mirrors withoutLink(String name) {
+    public Mirrors withoutLink(String name) {
         return new Mirrors(links.minus(name), topics);
     }
 
     /** Deleting a mirror makes its link copy it again. A promoted topic stays deleted. */
-    Mirrors withoutTopic(TopicInfo deleted) {
-        MirrorTopic topic = topic(deleted.id());
+    public Mirrors withoutTopic(UUID id, String name) {
+        MirrorTopic topic = topic(id);
         if (topic == null) {
             return this;
         }
-        Mirrors rest = new Mirrors(links, topics.minus(deleted.id()));
+        Mirrors rest = new Mirrors(links, topics.minus(id));
         MirrorLink link = link(topic.link());
-        return link == null || topic.stage().copies() ? rest : rest.with(link.withRetired(deleted.name()));
+        return link == null || topic.stage().copies() ? rest : rest.with(link.withRetired(name));
     }
 
     /** Returns the records that restore this state. */
-    List<Message> toRecords() {
+    public List<Message> toRecords() {
         List<Message> records = new ArrayList<>();
         links.values().forEach(link -> records.add(link.toRecord()));
         topics.values().forEach(topic -> records.add(topic.toRecord()));

@@ -1,23 +1,23 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 
 /** Why one thing a request asked for is not done; the rest of the request goes on. Carries no stack trace. */
-final class Refusal extends RuntimeException {
+public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode error;
 
     /** @param message what was wrong and what is allowed, for the user */
-    Refusal(ErrorCode error, String message) {
+    public Refusal(ErrorCode error, String message) {
         super(message, null, false, false);
         this.error = error;
     }
 
     /** Charges a change of partitions, or throws the refusal that clients retry after the response's throttle time. */
-    static void unlessWithin(MutationQuota quota, int partitions) {
+    public static void unlessWithin(MutationQuota quota, int partitions) {
         if (!quota.tryCharge(partitions)) {
             throw new Refusal(
                     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
@@ -25,12 +25,12 @@ final class Refusal extends RuntimeException {
         }
     }
 
-    short code() {
+    public short code() {
         return error.code();
     }
 
     /** Refuses a setting that brokers of an older format would ignore. */
-    static void unlessFormat(String setting, int format, FeatureLevels features) {
+    public static void unlessFormat(String setting, int format, FeatureLevels features) {
         if (features.formatVersion() < format) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG,

@@ -1,4 +1,4 @@
-package io.flotilla.broker.controller;
+package io.flotilla.broker.controller.rules;
 
 import static io.flotilla.broker.config.properties.TopicProperties.CLEANUP_POLICY;
 import static io.flotilla.broker.config.properties.TopicProperties.LOCAL_RETENTION_BYTES;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Which settings for tiered storage a topic may have. The rules are Kafka's. */
 @NullMarked
-final class TieringRules {
+public final class TieringRules {
     private final ConfigLayers layers;
     private final FeatureLevels features;
 
-    TieringRules(ConfigLayers layers, FeatureLevels features) {
+    public TieringRules(ConfigLayers layers, FeatureLevels features) {
         this.layers = layers;
         this.features = features;
     }
@@ -37,7 +37,7 @@ final class TieringRules {
      * @param before empty for a new topic
      * @throws Refusal if they contradict each other or the cluster
      */
-    void check(String topic, Map<String, String> before, Map<String, String> after) {
+    public void check(String topic, Map<String, String> before, Map<String, String> after) {
         boolean wasOn = REMOTE_STORAGE.value(before, layers);
         if (!REMOTE_STORAGE.value(after, layers)) {
             require(
