@@ -1,10 +1,10 @@
 package io.flotilla.broker.env;
 
+import io.flotilla.log.concurrent.LimitedExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,18 +18,13 @@ public final class FairWorkers {
     private record Task(String client, long round, Runnable work, Runnable onRefused) {}
 
     private final Executor pool;
-    private final int threads;
     private final int maxWaiting;
 
     /** By round, then by arrival. A change replaces the list, which is short. */
     private final AtomicReference<List<Task>> waiting = new AtomicReference<>(List.of());
 
-    /** Tasks that wait or run. The smaller of this and {@code threads} is the number that the pool holds. */
-    private final AtomicInteger pending = new AtomicInteger();
-
     public FairWorkers(Executor pool, int threads, int maxWaiting) {
-        this.pool = pool;
-        this.threads = threads;
+        this.pool = new LimitedExecutor(pool, threads);
         this.maxWaiting = maxWaiting;
     }
 
@@ -43,7 +38,7 @@ public final class FairWorkers {
         } while (!waiting.compareAndSet(before, List.copyOf(after.subList(0, Math.min(after.size(), maxWaiting)))));
         if (after.size() > maxWaiting) {
             after.get(maxWaiting).onRefused().run();
-        } else if (pending.incrementAndGet() <= threads) {
+        } else {
             pool.execute(this::runOne);
         }
     }
@@ -69,15 +64,9 @@ public final class FairWorkers {
 
     /** Returns the thread after each task, so that other work that waits for the pool goes first. */
     private void runOne() {
-        try {
-            waiting.getAndUpdate(tasks -> List.copyOf(tasks.subList(1, tasks.size())))
-                    .get(0)
-                    .work()
-                    .run();
-        } finally {
-            if (pending.decrementAndGet() >= threads) {
-                pool.execute(this::runOne);
-            }
-        }
+        waiting.getAndUpdate(tasks -> List.copyOf(tasks.subList(1, tasks.size())))
+                .get(0)
+                .work()
+                .run();
     }
 }

@@ -1,9 +1,8 @@
 package io.flotilla.broker.request;
 
 import io.flotilla.broker.env.EventLoop;
-import java.util.ArrayDeque;
+import io.flotilla.log.concurrent.LimitedExecutor;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
@@ -17,37 +16,11 @@ public final class LongTasks {
 
     /** Runs tasks on a loop, in order. */
     public Executor on(EventLoop loop) {
-        return executors.computeIfAbsent(loop, OneByOne::new);
+        return executors.computeIfAbsent(loop, LongTasks::oneByOne);
     }
 
-    private static final class OneByOne implements Executor {
-        private final EventLoop loop;
-        /** Touched on the loop only; the first is to be run next. */
-        private final Queue<Runnable> waiting = new ArrayDeque<>();
-
-        OneByOne(EventLoop loop) {
-            this.loop = loop;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            loop.execute(() -> {
-                waiting.add(task);
-                if (waiting.size() == 1) {
-                    loop.execute(this::runNext);
-                }
-            });
-        }
-
-        private void runNext() {
-            try {
-                waiting.element().run();
-            } finally {
-                waiting.remove();
-                if (!waiting.isEmpty()) {
-                    loop.execute(this::runNext);
-                }
-            }
-        }
+    private static Executor oneByOne(EventLoop loop) {
+        Executor limited = new LimitedExecutor(loop, 1);
+        return task -> loop.execute(() -> limited.execute(task));
     }
 }

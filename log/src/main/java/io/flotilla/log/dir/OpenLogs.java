@@ -4,6 +4,7 @@ import io.flotilla.log.LogRules;
 import io.flotilla.log.LogStore;
 import io.flotilla.log.PacedRemovals;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.log.concurrent.LimitedExecutor;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;

@@ -1,4 +1,4 @@
-package io.flotilla.log.dir;
+package io.flotilla.log.concurrent;
 
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A share of another executor's threads: runs so many tasks at a time, in the order they came, however many there are.
  * Thread-safe.
  */
-final class LimitedExecutor implements Executor {
+public final class LimitedExecutor implements Executor {
     private final Executor executor;
     private final int most;
     private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
@@ -17,7 +17,7 @@ final class LimitedExecutor implements Executor {
 
     private final Runnable runOne = this::runOne;
 
-    LimitedExecutor(Executor executor, int most) {
+    public LimitedExecutor(Executor executor, int most) {
         this.executor = executor;
         this.most = most;
     }

@@ -1,4 +1,4 @@
-package io.flotilla.log.dir;
+package io.flotilla.log.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
