@@ -5,7 +5,6 @@ import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FrameAdmission;
-import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.LogThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -13,7 +12,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,6 +35,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     private final ConnectionHandler handler;
     private final FrameReader reader;
+    private final FrameWriter writer;
+    private final ConnectionGuard guard;
     private final ReadGate gate;
     private final IdleTimer idle;
 
@@ -56,14 +56,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean delivering;
     private boolean flushScheduled;
 
-    /** Null once the other end has authenticated, and where it need not. */
-    private LoginLimits loginLimits;
-
-    /** Null on a connection that this side opened. */
-    private UnfinishedFrame unfinished;
-
     private FrameAdmission admission = (frameBytes, apiKey) -> true;
 
+    /** @param copier null without TLS */
     NettyConnection(
             Channel channel,
             InetSocketAddress remote,
@@ -71,17 +66,20 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             ConnectionHandler handler,
             FrameReader reader,
             long maxIdleMs,
-            LogThrottle logThrottle) {
+            LogThrottle logThrottle,
+            FileCopier copier) {
         this.channel = channel;
         this.remoteAddress = describe(remote);
         this.loop = loop;
         this.handler = handler;
         this.reader = reader;
+        this.writer = new FrameWriter(channel, copier);
+        this.guard = new ConnectionGuard(this, reader, logThrottle);
         this.gate = new ReadGate(channel);
         this.idle = new IdleTimer(
                 channel,
                 maxIdleMs,
-                this::unsentBytes,
+                writer::unsentBytes,
                 () -> close(new Closed(Closed.Cause.LOCAL, "idle for too long")));
         this.logThrottle = logThrottle;
     }
@@ -100,52 +98,21 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /** Joins the channel's pipeline. */
     void install() {
         channel.config().setRecvByteBufAllocator(new FrameBuffers(reader, gate));
+        installHandlers();
+    }
+
+    final void installHandlers() {
+        writer.install();
         channel.pipeline().addLast(this);
     }
 
-    /** Applies the listener's limits until {@link #authenticated}; {@code dropped} runs if they end the connection. */
-    void limitUntilAuthenticated(ListenerSecurity security, ConnectionMemory memory, Runnable dropped) {
-        loginLimits = new LoginLimits(security, reader, memory, loop, reason -> {
-            if (loginLimits != null && !closing) {
-                logThrottle.log(
-                        LOG.atWarn(), "Closing the unauthenticated connection with {}: {}", remoteAddress, reason);
-                dropped.run();
-                abort(new Closed(Closed.Cause.LOCAL, reason));
-            }
-        });
-    }
-
-    /** Counts large frames against this memory while they arrive. */
-    void limitUnfinishedFrames(ConnectionMemory memory) {
-        unfinished = new UnfinishedFrame(memory, () -> loop.execute(this::evict));
-    }
-
-    private void evict() {
-        String reason = "unfinished requests have filled their memory, and this connection's is the oldest";
-        logThrottle.log(LOG.atWarn(), "Closing the connection with {}: {}", remoteAddress, reason);
-        abort(new Closed(Closed.Cause.LOCAL, reason));
-    }
-
-    private void endUnfinished() {
-        if (unfinished != null) {
-            unfinished.end();
-        }
-    }
-
-    LoginLimits loginLimits() {
-        return loginLimits;
+    ConnectionGuard guard() {
+        return guard;
     }
 
     @Override
     public void authenticated() {
-        endLoginLimits();
-    }
-
-    private void endLoginLimits() {
-        if (loginLimits != null) {
-            loginLimits.end();
-            loginLimits = null;
-        }
+        guard.endLoginLimits();
     }
 
     boolean isClosing() {
@@ -153,7 +120,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     @Override
-    public EventLoop loop() {
+    public NettyLoop loop() {
         return loop;
     }
 
@@ -206,13 +173,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     @Override
     public long pendingBytes() {
-        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        return queue.bytes() + backlog() + (outbound == null ? 0 : outbound.totalPendingWriteBytes());
-    }
-
-    /** Written bytes that Netty does not count yet. Any thread. */
-    long backlog() {
-        return 0;
+        return queue.bytes() + writer.pendingBytes();
     }
 
     @Override
@@ -306,8 +267,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             reader.close();
             queue.drain();
             idle.stop();
-            endLoginLimits();
-            endUnfinished();
+            guard.closed();
             notifyClosed(why);
         }
     }
@@ -335,8 +295,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         idle.active();
         try {
             reader.deliver(channel.alloc(), flow, deliverFrame);
-            if (unfinished != null && reading) {
-                unfinished.update(reader.heldBytes());
+            if (reading) {
+                guard.countUnfinishedFrame();
             }
         } catch (FrameReader.BadFrameException e) {
             logThrottle.log(LOG.atWarn(), "Closing the connection with {}: {}", remoteAddress, e.getMessage());
@@ -355,15 +315,12 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         /** Before the login, {@link LoginLimits} bounds the memory. */
         @Override
         public boolean admits(int frameBytes, ByteBuf arrived, int start) {
-            return loginLimits != null || admission.admits(frameBytes, arrived, start);
+            return guard.awaitsLogin() || admission.admits(frameBytes, arrived, start);
         }
     }
 
     private void deliverFrame(ByteBuf frame) {
-        endUnfinished();
-        if (loginLimits != null) {
-            loginLimits.frameReceived(frame.readableBytes());
-        }
+        guard.frameReceived(frame.readableBytes());
         handler.frame(this, frame);
     }
 
@@ -416,26 +373,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private void write(ByteBuf frame) {
         if (closing) {
             frame.release();
-            return;
-        }
-        ByteBuf length;
-        try {
-            length = channel.alloc().ioBuffer(FrameReader.LENGTH_BYTES, FrameReader.LENGTH_BYTES);
-        } catch (OutOfMemoryError e) {
+        } else if (!writer.write(frame)) {
             // The other end would count on this frame: it is told by the end of the connection.
-            frame.release();
             abort(new Closed(Closed.Cause.LOCAL, "no memory to send"));
-            return;
-        }
-        channel.write(length.writeInt(frame.readableBytes()), channel.voidPromise());
-        writeContent(frame);
-    }
-
-    void writeContent(ByteBuf frame) {
-        if (FileParts.areIn(frame)) {
-            FileParts.split(frame, channel.alloc(), part -> channel.write(part, channel.voidPromise()));
-        } else {
-            channel.write(frame, channel.voidPromise());
         }
     }
 
@@ -448,20 +388,12 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     private void flush() {
         flushScheduled = false;
-        if (unsentBytes() > 0) {
+        if (writer.unsentBytes() > 0) {
             idle.active();
         }
         channel.flush();
-        long unsent = unsentBytes();
+        long unsent = writer.unsentBytes();
         idle.flushed(unsent);
-        if (loginLimits != null) {
-            loginLimits.update(unsent);
-        }
-    }
-
-    /** Also what is left of the message that is being sent, which {@link #pendingBytes} counts in full until it is gone. */
-    private long unsentBytes() {
-        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        return outbound == null ? 0 : backlog() + outbound.totalPendingWriteBytes() - outbound.currentProgress();
+        guard.flushed(unsent);
     }
 }

@@ -213,10 +213,11 @@ public final class NettyNetwork implements Network {
             }
             TlsConnection.Setup tls = security == null ? null : tlsSetup(security.tls(), security);
             NettyConnection connection = start(channel, remote, maxFrameBytes, loop, handler, limits.maxIdleMs(), tls);
-            connection.limitUnfinishedFrames(unfinished);
+            connection.guard().limitUnfinishedFrames(unfinished);
             if (security != null) {
-                connection.limitUntilAuthenticated(
-                        security, unauthenticated, metrics.unauthenticatedDropped::increment);
+                connection
+                        .guard()
+                        .limitUntilAuthenticated(security, unauthenticated, metrics.unauthenticatedDropped::increment);
             }
         }
     }
@@ -261,7 +262,7 @@ public final class NettyNetwork implements Network {
         scheduler.channels().add(channel);
         FrameReader reader = new FrameReader(maxFrameBytes);
         NettyConnection connection = tls == null
-                ? new NettyConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle)
+                ? new NettyConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle, null)
                 : new TlsConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle, tls);
         channel.config().setTcpNoDelay(true);
         channel.config().setKeepAlive(true);

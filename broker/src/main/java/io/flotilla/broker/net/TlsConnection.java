@@ -50,8 +50,6 @@ final class TlsConnection extends NettyConnection {
     /** Null on a connection to another cluster. */
     private final @Nullable TlsEngines engines;
 
-    private final FileCopier copier;
-
     /** Null if this side has dialed. */
     private final @Nullable ListenerSecurity listener;
 
@@ -82,7 +80,7 @@ final class TlsConnection extends NettyConnection {
             long maxIdleMs,
             LogThrottle logThrottle,
             Setup setup) {
-        super(channel, remote, loop, handler, reader, maxIdleMs, logThrottle);
+        super(channel, remote, loop, handler, reader, maxIdleMs, logThrottle, new FileCopier(setup.blocking()));
         this.channel = channel;
         this.remote = remote;
         this.handler = handler;
@@ -91,7 +89,6 @@ final class TlsConnection extends NettyConnection {
         this.dialing = engines != null ? engines : (DialingEngines) setup.tls();
         this.localCertificate = engines == null ? null : engines.certificate();
         this.listener = setup.listener();
-        this.copier = new FileCopier(setup.blocking());
     }
 
     @Override
@@ -103,7 +100,7 @@ final class TlsConnection extends NettyConnection {
             ssl = dialing.connect(channel.alloc(), remote);
             channel.pipeline().addLast(ssl);
         }
-        channel.pipeline().addLast(copier, this);
+        installHandlers();
     }
 
     @Override
@@ -163,16 +160,6 @@ final class TlsConnection extends NettyConnection {
         } else {
             super.exceptionCaught(context, cause);
         }
-    }
-
-    @Override
-    void writeContent(ByteBuf frame) {
-        channel.write(frame, channel.voidPromise());
-    }
-
-    @Override
-    long backlog() {
-        return copier.backlog();
     }
 
     @Override
@@ -274,10 +261,7 @@ final class TlsConnection extends NettyConnection {
                 ssl = Objects.requireNonNull(engines).accept(channel.alloc());
                 context.pipeline().addAfter(context.name(), null, ssl);
             }
-            LoginLimits limits = loginLimits();
-            if (limits != null) {
-                limits.handshakeReceived(bytes.readableBytes());
-            }
+            guard().handshakeReceived(bytes.readableBytes());
             return true;
         }
     }

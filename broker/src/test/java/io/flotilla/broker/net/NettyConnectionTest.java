@@ -60,7 +60,8 @@ class NettyConnectionTest {
                 new Recorder(),
                 new FrameReader(100),
                 maxIdleMs,
-                new LogThrottle(new TestLoop()));
+                new LogThrottle(new TestLoop()),
+                null);
         channel.pipeline().addLast(connection);
         return connection;
     }
