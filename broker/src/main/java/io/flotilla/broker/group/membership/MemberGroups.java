@@ -167,11 +167,6 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         targets.advance(change, context.metadata().get(), 0);
     }
 
-    /** Returns whether the group's assignment still waits for {@link GroupLimits#initialDelayMs}. Valid after {@link Change#finish}. */
-    public final boolean isInInitialDelay(String groupId) {
-        return targets.isDelayed(groupId);
-    }
-
     /** Removes the member after so many milliseconds, unless this deadline is set again; 0 clears it. */
     public final void setDeadline(Change<G, M, T> change, String memberId, Deadline deadline, int timeoutMs) {
         TimerKey key = new TimerKey(name(), change.group().id(), memberId, deadline);

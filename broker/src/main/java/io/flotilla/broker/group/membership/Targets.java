@@ -48,11 +48,6 @@ final class Targets<G, M, T extends Comparable<T>> {
         }
     }
 
-    boolean isDelayed(String groupId) {
-        Plan plan = plans.get(groupId);
-        return plan != null && context.clock().millis() < plan.delayedUntil;
-    }
-
     /**
      * Raises the group epoch if the input of the assignment changed, and computes the targets or arranges for it.
      *

@@ -14,10 +14,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Prints how long Flotilla's test kit and Kafka's take to start, each in a new JVM. Times depend on the machine, so none is asserted. */
+/**
+ * Prints how long Flotilla's test kit and Kafka's take to start, each in a new JVM. Runs only when {@code -Dtest} names it. It lives
+ * here because this module has both kits.
+ */
 @Tag("full")
 @Isolated
-class StartUpTimeTest {
+class StartUpBenchmark {
     /** The first start is the cold one; the median of the others counts as warm. */
     private static final int STARTS = 10;
 
