@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -25,7 +26,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.Test;
         packages = "io.flotilla",
         importOptions = {DoNotIncludeTests.class, WallsTest.NoTestJars.class})
 class WallsTest {
+    private static final String BROKER = "io.flotilla.broker";
     private static final Path ROOT = Path.of("..");
     private static final List<String> MODULES = List.of(
             "wire",
@@ -194,6 +198,49 @@ class WallsTest {
                             "io.flotilla.broker.net.tls",
                             "io.flotilla.broker.http.server")))
                     .and(not(belongToAnyOf(Operation.class, ResourceType.class))));
+
+    @ArchTest
+    static void theBrokersLayersAreAsTheManualShowsThem(JavaClasses classes) {
+        Map<String, Integer> depths = layerDepths();
+        assertThat(depths.keySet()).isNotEmpty().allMatch(classes::containPackage, "exists");
+        DescribedPredicate<JavaClass> inBroker =
+                resideInAPackage(BROKER + "..").and(not(resideInAPackage(BROKER + ".cli")));
+        for (JavaClass type : classes.that(inBroker)) {
+            int depth = depthOf(type.getPackageName(), depths);
+            assertThat(type.getDirectDependenciesFromSelf().stream()
+                            .filter(use -> inBroker.test(use.getTargetClass()))
+                            .filter(use -> depthOf(use.getTargetClass().getPackageName(), depths) < depth))
+                    .as("uses of a higher layer")
+                    .isEmpty();
+        }
+    }
+
+    /** Returns the line on which the manual's table names each package. */
+    private static Map<String, Integer> layerDepths() {
+        List<String> rows = read(ROOT.resolve("docs/internals/architecture.md"))
+                .lines()
+                .dropWhile(line -> !line.startsWith("| Layer |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .toList();
+        Map<String, Integer> depths = new HashMap<>();
+        for (String row : rows) {
+            Pattern.compile("`(.+?)`")
+                    .matcher(row)
+                    .results()
+                    .forEach(name -> depths.put(BROKER + "." + name.group(1), rows.indexOf(row)));
+        }
+        return depths;
+    }
+
+    /** The root package is above all layers. */
+    private static int depthOf(String name, Map<String, Integer> depths) {
+        if (name.equals(BROKER) || depths.containsKey(name)) {
+            return depths.getOrDefault(name, 0);
+        }
+        String parent = name.substring(0, name.lastIndexOf('.'));
+        assertThat(parent).as("%s needs a layer in architecture.md", name).isNotEqualTo(BROKER);
+        return depthOf(parent, depths);
+    }
 
     // Time, threads and chance come through the ports, so that a simulation decides them.
 
