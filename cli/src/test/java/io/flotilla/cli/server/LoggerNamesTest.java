@@ -32,6 +32,8 @@ class LoggerNamesTest {
         "Readiness, core.Readiness",
         "RestoreComponent, features.RestoreComponent",
         "TierComponent, features.TierComponent",
+        "controller.EvenFactorPolicy, controller.rules.EvenFactorPolicy",
+        "controller.NewSettings, controller.rules.NewSettings",
         "group.Rebalances, group.classic.Rebalances",
         "replica.ElectionLog, replica.report.ElectionLog",
         "replica.ProducerLimit, replica.produce.ProducerLimit"
